@@ -196,7 +196,9 @@ class ArchitectureTest {
                     // The progress of a clone, and what a rewind needs to know about WAL files.
                     "DataCreation",
                     "StagedSegment",
-                    "RewoundWal");
+                    "RewoundWal",
+                    // Where the owner of a side file keeps it.
+                    "SidePlaces");
 
     /// Uses of these signal or kill a process. `CommandRunner.killOwn` takes only a `Process`, and
     /// so a program that the agent has started.
@@ -229,7 +231,8 @@ class ArchitectureTest {
                     "OwnFiles.carry",
                     "PgUpgrade.run",
                     // Copies of certificates, and what has taken a certificate's place.
-                    "HostFiles.keep",
+                    "HostFiles.copyTo",
+                    "HostFiles.discardPrepared",
                     "HostFiles.replace",
                     "HostFiles.restore",
                     // The last step of a move.

@@ -63,8 +63,7 @@ final class Repairs {
     }
 
     TaskResult rewind(Upstream source, TaskProgress progress) throws InterruptedException {
-        TaskResult result =
-                archive.excluding(() -> rewind.run(source, ordered.cluster(), progress));
+        TaskResult result = run(() -> rewind.run(source, ordered.cluster(), progress));
         taskProblems.rewindEnded(rewindAlarm(result));
         return result;
     }
@@ -87,7 +86,15 @@ final class Repairs {
 
     TaskResult reinitialize(Upstream source, boolean baseBackupOnly, TaskProgress progress)
             throws InterruptedException {
-        return archive.excluding(() -> replace(source, baseBackupOnly, progress));
+        return run(() -> replace(source, baseBackupOnly, progress));
+    }
+
+    private TaskResult run(Archive.Replacement repair) throws InterruptedException {
+        try {
+            return archive.excluding(repair);
+        } finally {
+            store.discardUnusedHostFiles();
+        }
     }
 
     private TaskResult replace(Upstream source, boolean baseBackupOnly, TaskProgress progress)
@@ -99,6 +106,9 @@ final class Repairs {
         if (refusal == null) {
             // Not earlier: a refused request must not interrupt a rewind.
             refusal = orphans.end();
+        }
+        if (refusal == null) {
+            refusal = store.saveHostFiles();
         }
         if (refusal != null) {
             return new TaskResult.Failed(refusal, true);

@@ -27,7 +27,7 @@ public enum Action {
     SET_FILES_ASIDE(
             InPause.ALLOWED,
             "move files of unknown origin aside",
-            "they are in the way of a requested clone"),
+            "they are in the way of a requested clone, or the directory of an interrupted one has a control file"),
     DELETE_COPIED_SLOTS(
             InPause.ALLOWED,
             "delete slots",
@@ -35,7 +35,7 @@ public enum Action {
     DELETE_UNCONFIRMED_WAL(
             InPause.ALLOWED,
             "delete saved WAL",
-            "no client saw its commits acknowledged, and newer WAL needs the room"),
+            "its commits were probably never acknowledged, and newer WAL or a repair needs the room"),
     ERASE_ABANDONED_WAL(
             InPause.ALLOWED,
             "erase abandoned WAL",

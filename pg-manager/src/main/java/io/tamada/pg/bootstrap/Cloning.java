@@ -87,6 +87,7 @@ public final class Cloning {
         DataReplacement replacement;
         try {
             replacement = store.plan(Intent.Kind.CLONE);
+            replacement.deletesAnyCluster();
             Intent intent = replacement.intent();
             if (!data.hasData()) {
                 // They would be moved aside.
@@ -153,6 +154,10 @@ public final class Cloning {
             // What is in the way will be moved aside, and each method makes its own checks.
             return null;
         }
+        ServerAddress address = methods.address(source);
+        if (address != null) {
+            diverged.makeRoomForRepair(address);
+        }
         String obstacle = obstacle();
         return obstacle != null ? obstacle : methods.refusal(source, baseBackupOnly);
     }
@@ -172,6 +177,7 @@ public final class Cloning {
     }
 
     private void finish(DataReplacement replacement) throws IOException, InterruptedException {
+        store.copyComplete();
         store.restoreWalLink(replacement);
         store.tidyCopy();
         files.restoreBackups();

@@ -174,7 +174,7 @@ final class DataRemoval {
         }
     }
 
-    private static List<Path> covered(Path location, Intent intent) throws IOException {
+    static List<Path> covered(Path location, Intent intent) throws IOException {
         return DataDirectory.entries(location).stream().filter(intent::coversInTablespace).toList();
     }
 
@@ -214,20 +214,26 @@ final class DataRemoval {
                     location,
                     moveEntries(location, covered(location, intent), SideFile.FAILED_BOOTSTRAP));
         }
+        relink(aside, links, moved);
+        return List.of(aside.toString());
+    }
+
+    /// Points the links of data that was moved aside to where their targets were moved.
+    static void relink(Path aside, Map<String, Path> links, Map<Path, Path> moved)
+            throws IOException {
         for (Map.Entry<String, Path> link : links.entrySet()) {
             Path target = moved.get(link.getValue());
             if (target == null) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "{0} was not moved because it may belong to another data directory."
-                                + " Empty it if the next bootstrap needs it",
+                                + " Empty it if the next attempt needs it",
                         link.getValue());
             } else {
                 Files.delete(aside.resolve(link.getKey()));
                 Files.createSymbolicLink(aside.resolve(link.getKey()), target);
             }
         }
-        return List.of(aside.toString());
     }
 
     /// Moves entries of a directory to `NAME.kept`, `NAME.kept.2` and so on, and returns that

@@ -28,16 +28,22 @@ public final class DataReplacement {
     private final CheckedDirectories checked;
     private Intent intent;
 
+    /// Whether the content is moved aside instead of being deleted.
+    private boolean spares;
+
     /// The tablespace locations that were empty before the tool ran.
     private List<Path> vacant = List.of();
 
     /// @param checked has had the data directory since before the intent was made
+    /// @param spares whether the content may be an operator's data
     DataReplacement(
             DataStore store,
             Programs programs,
             DataWriters writers,
             CheckedDirectories checked,
-            Intent intent) {
+            Intent intent,
+            boolean spares) {
+        this.spares = spares;
         this.store = store;
         this.programs = programs;
         this.writers = writers;
@@ -119,6 +125,12 @@ public final class DataReplacement {
         return intent;
     }
 
+    /// For a requested replacement, which does not spare a cluster that is found in the directory
+    /// of an interrupted clone.
+    public void deletesAnyCluster() {
+        spares = false;
+    }
+
     /// Empties the data directory for a tool that will also write to the given directories. Those
     /// that are empty are added to the intent.
     public void start(Collection<Path> wal, Collection<Path> tablespaces, String why)
@@ -126,6 +138,10 @@ public final class DataReplacement {
         checked.add(wal);
         checked.add(tablespaces);
         startInPlace();
+        if (spares) {
+            store.moveClusterAside(intent);
+            spares = false;
+        }
         store.empty(intent, checked, why);
         vacant = empty(Stream.concat(tablespaces.stream(), intent.tablespaceLinks().stream()));
         intent =

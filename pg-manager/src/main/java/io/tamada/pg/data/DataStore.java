@@ -5,6 +5,7 @@ import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
@@ -21,6 +22,7 @@ import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -57,6 +59,9 @@ public final class DataStore {
     private final HostFiles hostFiles;
     private final Set<String> firstLocation;
     private volatile boolean copy;
+
+    /// The control file of the last copy that a method of this agent has completed.
+    private volatile @Nullable ByteBuffer ownControl;
 
     /// @param settings returns the current settings, whose data directory never changes
     public DataStore(
@@ -286,6 +291,27 @@ public final class DataStore {
         return creation::fillEnds;
     }
 
+    /// Does the copying for [#keepHostFiles] while the server still runs, so that a lack of room
+    /// does not cost a stop. The caller ends with [#discardUnusedHostFiles].
+    ///
+    /// @return why they cannot be saved; null if they are
+    public @Nullable String saveHostFiles() throws InterruptedException {
+        try {
+            releaseHostFiles();
+            if (!state().isUnfinished()) {
+                hostFiles.prepare();
+            }
+            return null;
+        } catch (IOException e) {
+            return "could not save the certificates and keys of this host (%s): free some space"
+                    .formatted(Errors.text(e));
+        }
+    }
+
+    public void discardUnusedHostFiles() {
+        hostFiles.discardPrepared();
+    }
+
     /// Copies the member's certificates and keys out of the directory, before an operation replaces
     /// them. They return when it ends, or else before the next start.
     public void keepHostFiles() throws IOException, InterruptedException {
@@ -307,7 +333,24 @@ public final class DataStore {
     public DataReplacement plan(Intent.Kind kind) throws IOException, InterruptedException {
         CheckedDirectories checked = new CheckedDirectories();
         checked.add(List.of(data.root()));
-        return new DataReplacement(this, programs, writers, checked, intent(kind));
+        return new DataReplacement(
+                this, programs, writers, checked, intent(kind), mayHaveOperatorsData());
+    }
+
+    /// An operator may have copied a cluster into the directory of an interrupted clone or
+    /// bootstrap. Those rarely leave a control file, which most tools write last.
+    private boolean mayHaveOperatorsData() throws IOException {
+        ByteBuffer found = state() instanceof DataState.Filling ? ControlFile.bytes(data) : null;
+        return found != null && !found.equals(ownControl);
+    }
+
+    /// Moves that data aside, with what the intent covers outside the directory.
+    void moveClusterAside(Intent intent) throws IOException {
+        var _ =
+                actions.perform(
+                        Action.SET_FILES_ASIDE,
+                        "the directory of an interrupted clone or bootstrap has a control file, so it may hold an operator's data",
+                        () -> new Leftovers(data, intent).moveClusterAside());
     }
 
     private Intent intent(Intent.Kind kind) throws IOException, InterruptedException {
@@ -411,6 +454,12 @@ public final class DataStore {
         deleteInherited(DataDirectory.UNFINISHED);
     }
 
+    /// Notes that a method has succeeded. If a later step fails, the next attempt deletes this
+    /// copy.
+    public void copyComplete() throws IOException {
+        ownControl = ControlFile.bytes(data);
+    }
+
     /// Moves the WAL to the volume that the replaced data used, unless the method has already done
     /// so.
     public void restoreWalLink(DataReplacement replacement) throws IOException {
@@ -432,6 +481,7 @@ public final class DataStore {
         mark.set();
         sync();
         intents.delete();
+        ownControl = null;
         creation.hasCreated(replacement.intent());
     }
 

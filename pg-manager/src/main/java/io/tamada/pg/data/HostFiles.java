@@ -56,19 +56,17 @@ final class HostFiles {
     private final Supplier<ServerSettings> settings;
     private final Programs programs;
 
+    /// The place for which [#prepare] has made copies; null for none.
+    private volatile @Nullable Path prepared;
+
     HostFiles(DataDirectory data, Supplier<ServerSettings> settings, Programs programs) {
         this.data = data;
         this.settings = settings;
         this.programs = programs;
     }
 
-    /// The places of the [IntentFile].
-    private List<Path> places() {
-        return List.of(
-                SideFile.HOST_FILES.of(data.root()),
-                settings.get()
-                        .pgpass
-                        .resolveSibling(SideFile.HOST_FILES.nameElsewhere(data.root())));
+    private SidePlaces places() {
+        return SidePlaces.of(SideFile.HOST_FILES, settings.get());
     }
 
     private static Path incomplete(Path place) {
@@ -77,7 +75,7 @@ final class HostFiles {
 
     /// Returns null if nothing is kept. Another user must not decide which certificate is served.
     private @Nullable Path kept() throws IOException {
-        for (Path place : places()) {
+        for (Path place : places().all()) {
             if (Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS) && isOwn(place)) {
                 return place;
             }
@@ -89,25 +87,57 @@ final class HostFiles {
         return Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(OwnUser.id());
     }
 
+    /// Makes durable copies, which have no effect until [#keep]. The server may still run, and may
+    /// go on running if the agent is killed.
+    void prepare() throws IOException, InterruptedException {
+        Set<Path> names = prepared == null && kept() == null ? names() : Set.of();
+        if (!names.isEmpty()) {
+            prepared = places().write(place -> copyTo(incomplete(place), names));
+        }
+    }
+
+    private void copyTo(Path directory, Set<Path> names) throws IOException {
+        FileTrees.delete(directory);
+        DurableFiles.createDirectories(directory.resolveSibling("."));
+        Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(OWNER));
+        try {
+            for (Path name : names) {
+                Path copy = directory.resolve(name);
+                DurableFiles.createDirectories(Objects.requireNonNull(copy.getParent()));
+                copy(data.root().resolve(name), copy, _ -> false);
+            }
+        } catch (IOException e) {
+            FileTrees.delete(directory);
+            throw e;
+        }
+    }
+
+    /// Deletes the copies of [#prepare], unless they have been kept.
+    void discardPrepared() {
+        Path place = prepared;
+        prepared = null;
+        try {
+            if (place != null) {
+                FileTrees.delete(incomplete(place));
+            }
+        } catch (IOException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Could not delete the unused copies of certificates and keys: {0}",
+                    e.toString());
+        }
+    }
+
     /// Returns when the copies are durable. Those of an operation that has not finished stay,
     /// because the directory may have the source's files by now.
     void keep() throws IOException, InterruptedException {
-        Set<Path> names = kept() == null ? names() : Set.of();
-        if (names.isEmpty()) {
-            return;
+        prepare();
+        Path place = prepared;
+        prepared = null;
+        if (place != null) {
+
+            DurableFiles.move(incomplete(place), place);
         }
-        Path first = places().getFirst();
-        Path place = Files.isWritable(first.resolveSibling(".")) ? first : places().getLast();
-        Path next = incomplete(place);
-        FileTrees.delete(next);
-        DurableFiles.createDirectories(place.resolveSibling("."));
-        Files.createDirectory(next, PosixFilePermissions.asFileAttribute(OWNER));
-        for (Path name : names) {
-            Path copy = next.resolve(name);
-            DurableFiles.createDirectories(Objects.requireNonNull(copy.getParent()));
-            copy(data.root().resolve(name), copy, _ -> false);
-        }
-        DurableFiles.move(next, place);
     }
 
     /// Puts the files back, and deletes the copies. Can be repeated.

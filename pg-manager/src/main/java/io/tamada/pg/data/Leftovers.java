@@ -2,18 +2,22 @@ package io.tamada.pg.data;
 
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.FileId;
+import io.tamada.pg.os.Mounts;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.ServerIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Makes room for a requested copy. Files that the member's data does not link to may be anyone's,
-/// so they are moved aside and not deleted.
+/// Makes room for a copy. Files that the member's data does not link to may be anyone's, so they
+/// are moved aside and not deleted.
 record Leftovers(DataDirectory data, Intent intent) {
 
     /// @param covered whether a record covers the content of the data directory
@@ -32,6 +36,43 @@ record Leftovers(DataDirectory data, Intent intent) {
             kept.add(DataRemoval.keep(data.root(), foreign, data.root()));
         }
         return kept.stream().map(Path::toString).toList();
+    }
+
+    /// Moves the content of the data directory aside, and what the intent covers outside it.
+    ///
+    /// @return the directory that has the data now
+    List<String> moveClusterAside() throws IOException {
+        Path real = Mounts.target(data.root());
+        // A copy to another volume may fill that, and may end with the container.
+        if (!hasWritableParent(real) || !Mounts.shareVolume(real, real.resolveSibling("."))) {
+            throw new IOException(
+                    data.root()
+                            + " has a control file after an interrupted clone or bootstrap, and its files cannot be moved aside:"
+                            + " run tamadactl reinit to delete them, or delete the intent record to use them");
+        }
+        Map<String, Path> links = data.links();
+        Map<Path, Path> moved = new HashMap<>();
+        for (Path directory : intent.walDirectories()) {
+            moved.put(directory, keep(directory, DataDirectory.entries(directory)));
+        }
+        for (Path location : intent.tablespaces()) {
+            moved.put(location, keep(location, DataRemoval.covered(location, intent)));
+        }
+        // The control file goes last, so that nothing is deleted if this is interrupted.
+        List<Path> entries =
+                DataDirectory.entries(data.root()).stream()
+                        .sorted(Comparator.comparing(entry -> entry.endsWith("global")))
+                        .toList();
+        Path aside = DataRemoval.keep(data.root(), entries, real);
+        DataRemoval.relink(aside, links, moved);
+        return List.of(aside.toString());
+    }
+
+    /// @return where the entries are now
+    private Path keep(Path directory, List<Path> entries) throws IOException {
+        return entries.isEmpty()
+                ? directory
+                : DataRemoval.keep(directory, entries, asideName(directory));
     }
 
     /// Returns why a directory cannot be emptied; null if all can. Changes nothing.

@@ -97,10 +97,15 @@ public final class Rewind {
             return new TaskResult.Failed(
                     "the rewind role could not query the source: " + Sql.problem(e), true);
         }
+        diverged.makeRoomForRepair(address);
         String obstacle = RewindObstacles.find(data, source, address);
         if (obstacle != null) {
             // A clone has checks of its own, and may work where a rewind cannot.
             return new TaskResult.Failed(obstacle, !pgRewind.mayCloneInstead());
+        }
+        String unsaved = store.saveHostFiles();
+        if (unsaved != null) {
+            return new TaskResult.Failed(unsaved, true);
         }
         TaskResult stopped =
                 stop.stop(

@@ -1,6 +1,7 @@
 package io.tamada.pg.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
@@ -86,7 +87,6 @@ class DataReplacementTest {
         Path copied = file("wal/segment");
         Path source = file("source-space/PG_15_202209061/5/1255");
         file("volume/data/PG_VERSION");
-        file("volume/data/global/pg_control");
         link("pg_tblspc/16384", "source-space");
 
         assertThat(site().store.replacementObstacle()).isNull();
@@ -96,6 +96,63 @@ class DataReplacementTest {
         assertThat(copied).doesNotExist();
         assertThat(foreign).exists();
         assertThat(source).exists();
+    }
+
+    @Test
+    void aClusterInTheDirectoryOfAnInterruptedCloneIsMovedAsideWithItsWal() throws Exception {
+        start(Intent.Kind.CLONE, "wal");
+        file("volume/data/backup_manifest.tmp");
+        file("volume/data/global/pg_control");
+        file("volume/data/base/1/1259");
+        file("wal/segment");
+        link("pg_wal", "wal");
+
+        start(Intent.Kind.CLONE);
+
+        assertThat(site().data.isEmpty()).isTrue();
+        assertThat(folder.resolve("wal")).isEmptyDirectory();
+        for (String name : List.of("global/pg_control", "base/1/1259", "pg_wal/segment")) {
+            assertThat(folder.resolve("volume/data.kept").resolve(name)).exists();
+        }
+    }
+
+    @Test
+    @DisabledIfSystemProperty(
+            named = "user.name",
+            matches = "root",
+            disabledReason = "root ignores file permissions")
+    void aClusterThatCannotBeMovedAsideIsDeletedOnlyOnRequest() throws Exception {
+        Path volume = Files.createDirectories(folder.resolve("volume/data")).getParent();
+        Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("r-x------"));
+        try {
+            start(Intent.Kind.CLONE);
+            Path control = file("volume/data/global/pg_control");
+
+            assertThatThrownBy(() -> start(Intent.Kind.CLONE))
+                    .hasMessageContaining("tamadactl reinit");
+            assertThat(control).exists();
+
+            DataReplacement requested = site().store.plan(Intent.Kind.CLONE);
+            requested.deletesAnyCluster();
+            requested.start(List.of(), List.of(), "of a test");
+            assertThat(control).doesNotExist();
+        } finally {
+            Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("rwx------"));
+        }
+    }
+
+    /// A step after the method may fail each time, and the copies would fill the disk.
+    @Test
+    void theAgentsOwnCompleteCopyIsNotKept() throws Exception {
+        DataStore store = site().store;
+        store.plan(Intent.Kind.CLONE).start(List.of(), List.of(), "of a test");
+        Path control = file("volume/data/global/pg_control");
+        store.copyComplete();
+
+        store.plan(Intent.Kind.CLONE).start(List.of(), List.of(), "of a test");
+
+        assertThat(control).doesNotExist();
+        assertThat(folder.resolve("volume/data.kept")).doesNotExist();
     }
 
     @Test

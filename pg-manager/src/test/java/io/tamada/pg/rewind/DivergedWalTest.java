@@ -410,6 +410,67 @@ class DivergedWalTest {
     }
 
     @Test
+    void moreCommitsThanSessionsCannotAllHaveWaited() throws IOException {
+        int sessions = Integer.parseInt(one.sql("SHOW max_connections"));
+        one.sql(
+                "DO $$ BEGIN FOR i IN 1..%d LOOP PERFORM txid_current(); COMMIT; END LOOP; END $$"
+                        .formatted(sessions));
+        loseACommit();
+
+        assertThat(save(LOSSLESS)).doesNotContain("waiting");
+
+        assertRowIsSaved(".lost");
+    }
+
+    @Test
+    void unconfirmedCommitsLeaveTheRoomThatARepairNeeds() throws IOException {
+        assumeTrue(Mounts.shortage(wal(), Long.MAX_VALUE) > 0, "the free space is not known");
+        loseACommit();
+        Path earlier = folder.resolve("one.diverged/one-timeline-1.unconfirmed");
+        Files.createFile(Files.createDirectories(earlier).resolve("transactions.txt"));
+        outgrowTheVolume();
+
+        assertThat(one.run(rewind())).asString().contains("does not fit");
+        assertThat(save(LOSSLESS)).contains("probably still waiting", "their WAL is not saved");
+
+        assertThat(saved()).isEmpty();
+    }
+
+    /// The agent counts the source's segments by their names.
+    private void outgrowTheVolume() throws IOException {
+        long size = one.site().data.segmentSize();
+        long count = 2 * wal().toFile().getUsableSpace() / size;
+        assumeTrue(count < 100_000, "the volume is too large");
+        for (long number = 100; number < 100 + count; number++) {
+            String name = WalSegment.name(Timeline.of(2), Lsn.of(number * size), size);
+            Files.createFile(two.site().data.walDirectory().resolve(name));
+        }
+    }
+
+    @Test
+    void certificatesAreSavedBeforeTheStopAtAnyPlaceThatWorks() throws IOException {
+        two.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
+        two.sql("CHECKPOINT");
+        Path certificate = Files.writeString(one.data().resolve("server.crt"), "one");
+        // As on a full volume, the parent directory is writable, but the copy fails.
+        Path blocked = Files.createDirectory(folder.resolve(".one.host-files.0"));
+        Files.createFile(blocked.resolve("file"));
+        Files.setPosixFilePermissions(blocked, PosixFilePermissions.fromString("r-x------"));
+        blockEveryPlace();
+        long server = one.postmasterPid();
+
+        for (PostgresTask task : List.of(rewind(), reinit())) {
+            assertThat(one.run(task)).asString().contains("could not save the certificates");
+            assertThat(one.postmasterPid()).isEqualTo(server);
+        }
+        openHome();
+        one.succeed(reinit());
+
+        assertThat(certificate).hasContent("one");
+        assertThat(folder.resolve("home")).isDirectoryNotContaining("glob:**host-files*");
+    }
+
+    @Test
     void aRepeatedAttemptMakesNoSecondCopy() throws IOException {
         loseACommit();
         assertThat(save(ClusterStatus.UNKNOWN)).startsWith("1 committed transactions were lost");
@@ -494,9 +555,9 @@ class DivergedWalTest {
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         two.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
         two.sql("CHECKPOINT");
-        long size = one.site().data.segmentSize();
-        long count = 2 * wal().toFile().getUsableSpace() / size;
-        assumeTrue(count < 100_000, "the volume is too large");
+        assumeTrue(
+                wal().toFile().getUsableSpace() < 50_000 * one.site().data.segmentSize(),
+                "the volume is too large");
         TaskProgress growth =
                 new TaskProgress() {
                     @Override
@@ -507,16 +568,8 @@ class DivergedWalTest {
 
                     @Override
                     public void beforeStop() {
-                        Path source = two.site().data.walDirectory();
                         try {
-                            for (long number = 100; number < 100 + count; number++) {
-                                Files.createFile(
-                                        source.resolve(
-                                                WalSegment.name(
-                                                        Timeline.of(2),
-                                                        Lsn.of(number * size),
-                                                        size)));
-                            }
+                            outgrowTheVolume();
                         } catch (IOException e) {
                             throw new UncheckedIOException(e);
                         }
