@@ -4,11 +4,18 @@ import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.upstreamOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,5 +60,44 @@ class PauseRulesTest {
                         TaskResult.success())
                 .turn()
                 .goes(Rule.DOWN_IN_PAUSE);
+    }
+
+    /// A member of a paused standby cluster whose leader key has expired.
+    private static Given withoutLeader(@Nullable Upstream upstream) {
+        return given().standbyCluster()
+                .paused()
+                .nobodyLeads()
+                .postgres(Given.standby(1, 1000, upstream, "streaming"));
+    }
+
+    private static Upstream source() {
+        ConfigDocument config =
+                ConfigDocument.of(Map.of("standby_cluster", Map.of("host", "far", "port", 5432)));
+        return new Upstream.Remote(
+                Objects.requireNonNull(ClusterSettings.of(config).standbyCluster()));
+    }
+
+    @Test
+    void a_standby_leader_takes_its_key_again() {
+        withoutLeader(source()).turn().passes(Rule.RETAKE_LEASE).ends(Rule.LEADS_STANDBY_CLUSTER);
+    }
+
+    @Test
+    void a_standby_leader_takes_its_key_again_after_a_restart_of_its_agent() {
+        Given restarted = withoutLeader(null);
+        restarted.lastUpstream =
+                new Upstream.Member(MemberName.of("far:5432"), "postgres://far:5432");
+        restarted.turn().passes(Rule.RETAKE_LEASE);
+    }
+
+    @Test
+    void the_other_members_of_a_standby_cluster_do_not_take_the_key() {
+        withoutLeader(upstreamOf("b")).turn().never(Rule.RETAKE_LEASE).ends(Rule.NO_RACE_IN_PAUSE);
+        withoutLeader(null).turn().never(Rule.RETAKE_LEASE).ends(Rule.NO_RACE_IN_PAUSE);
+    }
+
+    @Test
+    void a_standby_leader_leaves_the_key_to_a_requested_candidate() {
+        withoutLeader(source()).failoverTo("b").turn().never(Rule.RETAKE_LEASE);
     }
 }

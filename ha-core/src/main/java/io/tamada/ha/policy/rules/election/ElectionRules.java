@@ -6,8 +6,10 @@ import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Peer;
+import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Rule;
@@ -27,6 +29,7 @@ import io.tamada.ha.policy.rules.lease.Votes;
 import io.tamada.ha.policy.state.StandbyState;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Rules for a cluster without a leader: acquire the lease, or leave it to a better candidate.
@@ -70,21 +73,32 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         if (d.permits(Rule.FENCE_UNAUTHORIZED_PRIMARY) && Origins.isUnauthorized(d.seen)) {
             return Demotion.fence(d, Rule.FENCE_UNAUTHORIZED_PRIMARY);
         }
-        SystemId cluster = stored.systemId();
-        boolean foreign = cluster != null && !cluster.equals(d.seen.postgres().systemId());
-        Decision lease =
-                d.notYet(Rule.RETAKE_LEASE) && !foreign
-                        ? Votes.forLease(d, stored, Rule.RETAKE_LEASE)
-                        : null;
+        Decision lease = retake();
         if (lease != null) {
-            d.memory.lease = d.memory.lease.takes(d.seen);
             return lease;
         }
         if (!d.permits(Rule.FENCE_WITHOUT_LEASE)) {
             return d.hold(Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE);
         }
-        Decision again = foreign ? null : VanishedLease.tryAgain(d);
+        Decision again = isForeign() ? null : VanishedLease.tryAgain(d);
         return again != null ? again : Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE);
+    }
+
+    /// Acquires the lease without an election, for a server that has the leader's role already.
+    private @Nullable Decision retake() {
+        Decision lease =
+                d.notYet(Rule.RETAKE_LEASE) && !isForeign()
+                        ? Votes.forLease(d, stored, Rule.RETAKE_LEASE)
+                        : null;
+        if (lease != null) {
+            d.memory.lease = d.memory.lease.takes(d.seen);
+        }
+        return lease;
+    }
+
+    private boolean isForeign() {
+        SystemId cluster = stored.systemId();
+        return cluster != null && !cluster.equals(d.seen.postgres().systemId());
     }
 
     // ---- standby
@@ -93,11 +107,26 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         ClusterView view = RecordCheck.trusted(d);
         FailoverRequest request = FailoverRequests.dueRequest(d, view);
         return d.first(
+                () -> d.paused() && request == null && followsSource(standby) ? retake() : null,
                 () -> outOfRace(view, request),
                 () -> VanishedLease.await(d, view, request),
                 () -> giveUpRequest(view),
                 () -> backoff(standby, request),
                 new LeaderRace(d, view, standby, request)::decide);
+    }
+
+    /// Whether the server is set up as the leader of a standby cluster, so that the lease changes
+    /// nothing in PostgreSQL. An agent that has just started knows only the configured address.
+    private boolean followsSource(LocalPostgres.Standby standby) {
+        StandbyCluster source = d.seen.settings().standbyCluster();
+        if (source == null || d.seen.me().tags().noStream()) {
+            return false;
+        }
+        String address = source.host() + ":" + Objects.requireNonNullElse(source.ports(), "5432");
+        return standby.upstream() == null
+                ? d.seen.facts().lastUpstream() instanceof Upstream.Member last
+                        && last.name().value().equals(address)
+                : standby.upstream() instanceof Upstream.Remote;
     }
 
     /// Checks the conditions that exclude this member regardless of the other members.
