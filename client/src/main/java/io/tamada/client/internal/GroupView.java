@@ -24,11 +24,14 @@ public record GroupView(
     static final String LAST_LEADER = "last_leader";
 
     static GroupView of(@Nullable Integer group, ClusterView view) {
+        // Without a configuration in the DCS, the members obey the pause in their own copies.
+        boolean paused = view.members().values().stream().anyMatch(MemberStatus::paused);
         ConfigDocument config =
-                view.config() == null ? ConfigDocument.EMPTY : view.config().value();
+                view.config() != null
+                        ? view.config().value()
+                        : ConfigDocument.EMPTY.with("pause", paused ? true : null);
         if (view.unreadConfig() != null) {
-            boolean paused = view.members().values().stream().anyMatch(MemberStatus::paused);
-            config = UnreadConfig.onto(config.with("pause", paused), view.unreadConfig());
+            config = UnreadConfig.onto(config, view.unreadConfig());
         }
         return new GroupView(group, view, ClusterSettings.of(config), true);
     }

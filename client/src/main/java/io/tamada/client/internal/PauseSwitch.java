@@ -35,7 +35,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                 Collections.singletonMap("pause", on ? Boolean.TRUE : null);
         String nobody = "Can not find accessible cluster member";
         OperationResult lost = Results.refused(Reason.UNREACHABLE, nobody);
-        for (MemberStatus member : before.leaderFirst()) {
+        for (MemberStatus member : recipients(before)) {
             RestReply reply = access.patchConfig(member, patch);
             switch (reply) {
                 case RestReply.Answered(int status, String body, _) when status == 200 -> {
@@ -77,6 +77,13 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
         }
         access.progress().unanswered(lost);
         return lost;
+    }
+
+    /// If the DCS has lost the configuration, only a paused member can end the pause.
+    private List<MemberStatus> recipients(GroupView group) {
+        return group.leaderFirst().stream()
+                .filter(member -> on || group.view().config() != null || member.paused())
+                .toList();
     }
 
     private void warnOfSplitBrain(String cause, Runnable confirmation) {

@@ -123,7 +123,7 @@ record ConfigEditEndpoint(
             ConfigDocument after,
             Review review)
             throws InterruptedException {
-        Response refusal = ConfigEndpoint.refusal(view, after);
+        Response refusal = ConfigEndpoint.refusal(view, before, after);
         if (refusal != null) {
             review.add(new Finding(true, refusal.bodyText()), null);
             return null;

@@ -25,6 +25,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,9 @@ public final class ConfigEndpoint {
     private final HaNode node;
     private final StoreCommands store;
     private final int bytesMax;
+
+    /// A change holds several copies of the configuration, which can have megabytes.
+    private final ReentrantLock changing = new ReentrantLock(true);
 
     ConfigEndpoint(HaNode node, StoreCommands store, int bytesMax) {
         this.node = node;
@@ -73,7 +78,8 @@ public final class ConfigEndpoint {
     Response patch(Request request) throws InterruptedException {
         return switch (Bodies.required(request, bytesMax)) {
             case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var patch) -> patch(request, ConfigDocument.of(patch));
+            case Bodies.Body.Given(var patch) ->
+                    inTurn(request, _ -> patch(request, ConfigDocument.of(patch)));
         };
     }
 
@@ -95,14 +101,27 @@ public final class ConfigEndpoint {
             throws InterruptedException {
         Versioned<ConfigDocument> current = view.config();
         if (current == null) {
-            return noConfig(view);
+            return patchOwnCopy(request, view, patch);
         }
         ConfigDocument patched = current.value().patched(patch);
-        Response precheck = precheck(request, view, patched);
+        Response precheck = precheck(request, view, current.value(), patched);
         // A later change may be stored before this member has seen this one.
         return precheck != null
                 ? precheck
                 : store(current, patched, later -> later.patched(patch).equals(later));
+    }
+
+    /// The leader restores a configuration that the DCS has lost, but a paused cluster elects none.
+    /// A paused member therefore applies the patch to its own copy, so that the pause can be ended.
+    private Response patchOwnCopy(Request request, ClusterView view, ConfigDocument patch)
+            throws InterruptedException {
+        ClusterSettings own = node.status().settings();
+        if (!own.paused() || view.unreadConfig() != null) {
+            return noConfig(view);
+        }
+        ConfigDocument patched = own.document().patched(patch);
+        Response precheck = precheck(request, view, own.document(), patched);
+        return precheck != null ? precheck : overwrite(patched);
     }
 
     /// Replaces the configuration unless it has changed meanwhile.
@@ -135,25 +154,37 @@ public final class ConfigEndpoint {
         return switch (Bodies.required(request, bytesMax)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) ->
-                    switch (store.read()) {
-                        case ReadResult.Unknown(String problem) ->
-                                StoreCommands.unreachable(problem);
-                        case ReadResult.Seen(ClusterView view) ->
-                                replace(request, view, ConfigDocument.of(body));
-                    };
+                    inTurn(request, _ -> put(request, ConfigDocument.of(body)));
         };
+    }
+
+    private Response put(Request request, ConfigDocument given) throws InterruptedException {
+        return switch (store.read()) {
+            case ReadResult.Unknown(String problem) -> StoreCommands.unreachable(problem);
+            case ReadResult.Seen(ClusterView view) -> replace(request, view, given);
+        };
+    }
+
+    private Response inTurn(Request request, Endpoint change) throws InterruptedException {
+        Duration wait = node.status().settings().timings().retryTimeout();
+        if (!changing.tryLock(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+            return Response.busy();
+        }
+        try {
+            return change.answer(request);
+        } finally {
+            changing.unlock();
+        }
     }
 
     /// Returns the response that needs no write: a validation error or the result of a dry run.
     /// Returns null if the change must be written.
     private static @Nullable Response precheck(
-            Request request, ClusterView view, ConfigDocument after) {
-        Response refusal = refusal(view, after);
+            Request request, ClusterView view, ConfigDocument before, ConfigDocument after) {
+        Response refusal = refusal(view, before, after);
         if (refusal != null || !request.isAsked(DRY_RUN)) {
             return refusal;
         }
-        ConfigDocument before =
-                view.config() == null ? ConfigDocument.EMPTY : view.config().value();
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("config", after.root());
         result.put(
@@ -163,9 +194,8 @@ public final class ConfigEndpoint {
     }
 
     /// Returns why the configuration cannot be stored; null if it can.
-    static @Nullable Response refusal(ClusterView view, ConfigDocument after) {
-        ConfigDocument before =
-                view.config() == null ? ConfigDocument.EMPTY : view.config().value();
+    static @Nullable Response refusal(
+            ClusterView view, ConfigDocument before, ConfigDocument after) {
         String untimely = UpgradeCommands.pauseObjection(view, before, after);
         if (untimely != null) {
             return Response.error(409, ErrorCode.NOT_READY, untimely);
@@ -207,7 +237,7 @@ public final class ConfigEndpoint {
             return Response.error(400, ErrorCode.INVALID_CONFIG, objection);
         }
         ConfigDocument wanted = ReplicationChoice.kept(before, given);
-        Response precheck = precheck(request, view, wanted);
+        Response precheck = precheck(request, view, before, wanted);
         if (precheck != null) {
             return precheck;
         }
@@ -215,6 +245,10 @@ public final class ConfigEndpoint {
                 && Json.compact(view.config().value().root()).equals(Json.compact(wanted.root()))) {
             return Response.json(200, wanted.root());
         }
+        return overwrite(wanted);
+    }
+
+    private Response overwrite(ConfigDocument wanted) throws InterruptedException {
         return switch (store.write(new DcsEntry.Config(wanted), Precondition.whatever())) {
             case WriteResult.Applied(Revision revision) ->
                     awaitVisible(wanted, revision, _ -> false);
