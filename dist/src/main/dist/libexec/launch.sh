@@ -41,6 +41,7 @@ speak_utf8() {
 }
 
 # launch MAIN_CLASS HEAP ARGUMENT...: replaces the launcher with the JVM, which keeps the PID.
+# HEAP is only a limit: an agent and tamadactl need theirs for a dynamic configuration of megabytes.
 # The options keep memory use low. TAMADA_JAVA_OPTS is split at spaces and overrides them.
 #
 # The programs shorten the cache of host names themselves, but a Java agent can look up a name before they start.
@@ -74,7 +75,7 @@ launch() {
     become "$java_home/bin/java" \
         -XX:+UseSerialGC ${heap:+"-Xmx$heap"} -Xms8m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=25 -XX:TieredStopAtLevel=1 \
         -Xss256k -XX:ReservedCodeCacheSize=24m -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError \
-        -XX:TrimNativeHeapInterval=60000 -XX:NewRatio=5 $diagnostic \
+        -XX:TrimNativeHeapInterval=60000 -XX:NewRatio=5 -XX:-ShrinkHeapInSteps $diagnostic \
         --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dsun.net.inetaddr.ttl=1 \
         -Xlog:disable -Xlog:all=warning,trimnative=off:stderr ${cache:+"-XX:AOTCache=$cache"} ${output:+"-XX:AOTCacheOutput=$output"} \
         ${tamada_cache_step:+"-XX:AOTMode=$tamada_cache_step" "-XX:AOTConfiguration=$tamada_cache_output.recorded"} \
@@ -88,7 +89,7 @@ launch_tool() {
     own_options='-Xms32m -Xmn24m -XX:CompileThresholdScaling=10 -Djdk.reflect.useNativeAccessorOnly=true'
     [ -z "$cache" ] || own_options="$own_options -Xlog:aot=off,cds=off:stderr"
     # `query` holds a whole result, so it gets the JVM's own limit: a quarter of the memory of the host or the container.
-    case " $* " in *" query "*) heap= ;; *) heap=80m ;; esac
+    case " $* " in *" query "*) heap= ;; *) heap=256m ;; esac
     launch io.tamada.ctl.CtlMain "$heap" "$@"
 }
 

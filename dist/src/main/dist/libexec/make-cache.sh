@@ -46,6 +46,6 @@ for each in "$@"; do
         echo "${0##*/}: less than 1 GiB is free in $PWD, so no further class cache is created" >&2
         exit 1
     fi
-    make_cache tamada "$each" classes.lst launch io.tamada.agent.AgentMain 64m
+    make_cache tamada "$each" classes.lst launch io.tamada.agent.AgentMain 512m
     make_cache tamadactl "$each" ctl-classes.lst launch_tool
 done

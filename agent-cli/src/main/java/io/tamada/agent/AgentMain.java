@@ -70,6 +70,7 @@ public final class AgentMain {
     public static void main(String[] arguments) {
         ProcessName.adopt();
         NameCache.shorten();
+        HeapTrimmer.start();
         // By default Java starts programs through a helper, which an update of Java replaces with
         // one that rejects this JVM.
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");

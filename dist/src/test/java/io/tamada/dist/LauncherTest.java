@@ -186,14 +186,14 @@ class LauncherTest {
         return Files.readAllLines(folder.resolve("calls"));
     }
 
-    /// A result of 6 MB does not fit into the heap of the other commands.
+    /// A large result does not fit into the heap of the other commands.
     @Test
     void onlyQueryHasNoHeapLimitOfItsOwn() throws Exception {
         startsOf("history");
 
         assertThat(startsOf("-c", "ctl.yml", "query", "-c", "TABLE big"))
                 .satisfiesExactly(
-                        history -> assertThat(history).contains("-Xmx80m"),
+                        history -> assertThat(history).contains("-Xmx256m"),
                         query -> assertThat(query).doesNotContain("-Xmx"));
     }
 
