@@ -396,20 +396,33 @@ public final class ClusterClient implements AutoCloseable {
     /// `current`.
     ///
     /// @param steps the number of changes, at least 1
-    /// @throws ClientException.InvalidRequest if no member remembers it, or if it would promote or
-    ///   demote the cluster
+    /// @throws ClientException.InvalidRequest if no member remembers it, if it would promote or
+    ///   demote the cluster, or if it had a secret that has changed since
     public ConfigDocument previousConfig(ConfigDocument current, int steps) {
-        return new ConfigPast(call()).previous(current, steps);
+        return new ConfigPast(call()).previous(current, steps, null);
+    }
+
+    /// Like [#previousConfig(ConfigDocument, int)], but asks for the secrets that have changed
+    /// since, because the members do not keep them.
+    ///
+    /// @param secrets gets the name of a setting with its masked value, and returns the text that
+    ///   the mask stands for
+    public ConfigDocument previousConfig(
+            ConfigDocument current, int steps, UnaryOperator<String> secrets) {
+        return new ConfigPast(call()).previous(current, steps, secrets);
     }
 
     /// Restores the dynamic configuration as it was before the last changes. A pause is left as it
-    /// is. This is itself a change, which can be undone.
+    /// is. This is itself a change, which can be undone. It is refused if it needs a secret that
+    /// has changed since.
     ///
     /// @param steps the number of changes to undo, at least 1
     public OperationResult undoConfig(int steps) {
         return checked(access ->
                 new ConfigEdit(access)
-                        .apply(current -> new ConfigPast(access).previous(current, steps), true));
+                        .apply(
+                                current -> new ConfigPast(access).previous(current, steps, null),
+                                true));
     }
 
     /// Reloads the configuration file of a member, and fails if the member cannot apply it. The

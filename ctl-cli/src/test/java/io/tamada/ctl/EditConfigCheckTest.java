@@ -92,4 +92,28 @@ class EditConfigCheckTest {
                 .contains("use promote-cluster or demote-cluster");
         assertThat(bench.valueOf("config")).isEqualTo(stored);
     }
+
+    @Test
+    void anUndoAsksForTheSecretsThatHaveChangedAndNeverStoresAMask() {
+        bench.api("pg0")
+                .answer(
+                        "GET /config-history",
+                        200,
+                        "[{\"time\": \"2026-11-23T17:00:00Z\", \"changes\": []}]")
+                .answer(
+                        "POST /config-previous",
+                        200,
+                        "{\"tool\": \"push --password ****** s3://me:******@host\"}");
+
+        assertThat(bench.run("edit-config batman --undo --force").err())
+                .contains("The history keeps no secrets, and those in tool have changed");
+        assertThat(bench.run("edit-config batman --undo", "").err())
+                .contains("no secret was given");
+        assertThat(bench.valueOf("config")).isEqualTo(stored);
+
+        Bench.Ran asked = bench.run("edit-config batman --undo", "hunter", "falcon", "y");
+
+        assertThat(asked.out()).contains("Earlier secret in tool").doesNotContain("hunter");
+        assertThat(bench.valueOf("config")).contains("--password hunter s3://me:falcon@host");
+    }
 }

@@ -6,9 +6,13 @@ import io.tamada.dcs.JsonException;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.internal.ConfigSecrets;
+import io.tamada.ha.model.internal.ConfigSecrets.Place;
 import io.tamada.rest.ConfigService;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +20,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The last dynamic configurations that this member has seen, newest first. Each member keeps its
-/// own, so it covers every writer of the DCS and needs no key there. A pause is not a change.
-record ConfigHistory(List<Entry> entries) {
+/// The last dynamic configurations that this member has seen, newest first, with their secrets
+/// masked. Each member keeps its own, so it covers every writer of the DCS and needs no key there.
+/// A pause is not a change.
+///
+/// @param secrets those of the newest configuration, which are never stored. They tell whether the
+///   next one has other secrets.
+record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
 
-    static final ConfigHistory EMPTY = new ConfigHistory(List.of());
+    static final ConfigHistory EMPTY = new ConfigHistory(List.of(), Map.of());
 
     /// Ten changes, and the configuration before them.
     private static final int ENTRIES_MAX = 11;
@@ -29,7 +37,8 @@ record ConfigHistory(List<Entry> entries) {
 
     private static final String PAUSE = "pause";
 
-    record Entry(Instant time, ConfigDocument config) {}
+    /// @param replaced the secrets of the entry before it that this one has changed or removed
+    record Entry(Instant time, ConfigDocument masked, List<Place> replaced) {}
 
     ConfigHistory {
         int kept = 0;
@@ -37,7 +46,7 @@ record ConfigHistory(List<Entry> entries) {
         // One change can always be undone.
         while (kept < Math.min(entries.size(), ENTRIES_MAX)
                 && (kept < 2 || characters < CHARACTERS_MAX)) {
-            characters += ConfigLimit.characters(entries.get(kept++).config());
+            characters += ConfigLimit.characters(entries.get(kept++).masked());
         }
         entries = List.copyOf(entries.subList(0, kept));
     }
@@ -45,32 +54,64 @@ record ConfigHistory(List<Entry> entries) {
     /// Returns this history if the configuration is its newest.
     ConfigHistory with(ConfigDocument seen, Instant now) {
         ConfigDocument config = withPause(seen, null);
-        if (!entries.isEmpty() && entries.getFirst().config().equals(config)) {
+        ConfigDocument masked = ConfigSecrets.masked(config);
+        Map<Place, List<Object>> next = ConfigSecrets.of(config);
+        ConfigDocument newest = entries.isEmpty() ? null : entries.getFirst().masked();
+        List<Place> replaced =
+                ConfigSecrets.of(newest == null ? ConfigDocument.EMPTY : newest).keySet().stream()
+                        .filter(p -> !secrets.containsKey(p) || !secrets.get(p).equals(next.get(p)))
+                        .toList();
+        if (masked.equals(newest) && replaced.isEmpty()) {
             return this;
         }
         List<Entry> all = new ArrayList<>(entries);
-        all.addFirst(new Entry(now, config));
-        return new ConfigHistory(all);
+        all.addFirst(new Entry(now, masked, replaced));
+        return new ConfigHistory(all, next);
     }
 
-    /// `current` may be newer than what this member has seen.
+    /// Returns an earlier configuration. A secret that has not changed since is taken from
+    /// `current`, and the others stay masked.
+    ///
+    /// @param current may be newer than what this member has seen
     Optional<ConfigDocument> previous(ConfigDocument current, int steps) {
-        return with(current, Instant.EPOCH).entries.stream()
-                .skip(steps)
-                .findFirst()
-                .map(entry -> withPause(entry.config(), current.at(PAUSE)));
+        List<Entry> all = with(current, Instant.EPOCH).entries;
+        if (steps >= all.size()) {
+            return Optional.empty();
+        }
+        Map<Place, Iterator<Object>> unchanged = new HashMap<>();
+        ConfigSecrets.of(current).forEach((p, values) -> unchanged.put(p, values.iterator()));
+        all.subList(0, steps).forEach(entry -> entry.replaced().forEach(unchanged::remove));
+        ConfigDocument earlier =
+                ConfigSecrets.replaced(
+                        all.get(steps).masked(),
+                        (place, masked) -> {
+                            Iterator<Object> values = unchanged.get(place);
+                            return values != null && values.hasNext() ? values.next() : masked;
+                        });
+        return Optional.of(withPause(earlier, current.at(PAUSE)));
     }
 
     List<ConfigService.Change> changes() {
         List<ConfigService.Change> changes = new ArrayList<>();
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
-            ConfigDocument before = entries.get(Math.min(i + 1, entries.size() - 1)).config();
+            boolean oldest = i == entries.size() - 1;
             changes.add(
                     new ConfigService.Change(
-                            entry.time(), ConfigDifference.between(before, entry.config())));
+                            entry.time(), oldest ? List.of() : lines(entries.get(i + 1), entry)));
         }
         return changes;
+    }
+
+    private static List<String> lines(Entry before, Entry after) {
+        List<String> lines =
+                new ArrayList<>(ConfigDifference.between(before.masked(), after.masked()));
+        after.replaced().stream()
+                .filter(ConfigSecrets.of(after.masked())::containsKey)
+                .map(place -> place.setting() + ": a secret was changed")
+                .distinct()
+                .forEach(lines::add);
+        return lines;
     }
 
     private static ConfigDocument withPause(ConfigDocument config, @Nullable Object pause) {
@@ -79,38 +120,52 @@ record ConfigHistory(List<Entry> entries) {
         return ConfigDocument.of(root);
     }
 
+    /// Earlier releases read the field `config`, and would take a mask in it for the secret.
     String text() {
-        return Json.compact(
-                entries.stream()
-                        .map(e ->
-                                new TreeMap<>(
-                                        Map.of(
-                                                "time",
-                                                e.time().toString(),
-                                                "config",
-                                                e.config().root())))
-                        .toList());
+        return Json.compact(entries.stream().map(ConfigHistory::tree).toList());
     }
 
-    /// Skips the entries that it does not understand.
+    private static Map<String, Object> tree(Entry entry) {
+        return new TreeMap<>(
+                Map.of(
+                        "time",
+                        entry.time().toString(),
+                        "masked",
+                        entry.masked().root(),
+                        "replaced",
+                        entry.replaced().stream()
+                                .map(place -> List.of(place.setting(), place.masked()))
+                                .toList()));
+    }
+
+    /// Skips the entries that it does not understand, and masks those of earlier releases.
     ///
+    /// @param last the configuration that the member had when it wrote the text
     /// @throws JsonException if the text is not JSON
-    static ConfigHistory parse(String text) {
+    static ConfigHistory parse(String text, ConfigDocument last) {
+        ConfigHistory unmasked = EMPTY;
         List<Entry> entries = new ArrayList<>();
-        if (Json.parse(text) instanceof List<?> list) {
-            for (Object item : list) {
-                if (item instanceof Map<?, ?> map
-                        && map.get("config") instanceof Map<?, ?> config) {
-                    Timestamps.parse(String.valueOf(map.get("time")))
-                            .ifPresent(time ->
-                                    entries.add(
-                                            new Entry(
-                                                    time,
-                                                    ConfigDocument.of(Map.of("", config))
-                                                            .section(""))));
-                }
+        List<?> items = Json.parse(text) instanceof List<?> list ? list : List.of();
+        for (Object item : items.reversed()) {
+            ConfigDocument fields = ConfigDocument.EMPTY.with("entry", item).section("entry");
+            Instant time = Timestamps.parse(String.valueOf(fields.at("time"))).orElse(null);
+            if (time != null && fields.at("config") instanceof Map) {
+                unmasked = unmasked.with(fields.section("config"), time);
+            } else if (time != null && fields.at("masked") instanceof Map) {
+                entries.addFirst(
+                        new Entry(time, fields.section("masked"), places(fields.at("replaced"))));
             }
         }
-        return new ConfigHistory(entries);
+        return entries.isEmpty() ? unmasked : new ConfigHistory(entries, ConfigSecrets.of(last));
+    }
+
+    private static List<Place> places(@Nullable Object stored) {
+        List<Place> places = new ArrayList<>();
+        for (Object item : stored instanceof List<?> list ? list : List.of()) {
+            if (item instanceof List<?> pair && pair.size() == 2) {
+                places.add(new Place(String.valueOf(pair.get(0)), String.valueOf(pair.get(1))));
+            }
+        }
+        return places;
     }
 }

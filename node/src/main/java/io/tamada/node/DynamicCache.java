@@ -10,6 +10,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.internal.ConfigSecrets;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.storage.DurableFiles;
@@ -40,15 +41,17 @@ final class DynamicCache implements AutoCloseable {
     private final Semaphore wakeUps = new Semaphore(0);
     private volatile boolean closed;
     private ConfigHistory history;
+    private @Nullable ConfigDocument newest;
 
     DynamicCache(Path dataDir) {
         this.dataDir = dataDir;
-        history = readHistory();
+        history = readHistory(read().orElse(ConfigDocument.EMPTY));
     }
 
-    private ConfigHistory readHistory() {
+    private ConfigHistory readHistory(ConfigDocument last) {
         try {
-            return ConfigHistory.parse(Input.text(SideFile.CONFIGURATION_HISTORY.of(dataDir)));
+            return ConfigHistory.parse(
+                    Input.text(SideFile.CONFIGURATION_HISTORY.of(dataDir)), last);
         } catch (IOException | JsonException e) {
             return ConfigHistory.EMPTY;
         }
@@ -57,8 +60,9 @@ final class DynamicCache implements AutoCloseable {
     /// Returns the history, up to the configuration that the member has now.
     synchronized ConfigHistory history(HaNode node) {
         ClusterView view = node.status().view();
-        if (view != null && view.config() != null) {
-            history = history.with(view.config().value(), node.time().wall());
+        if (view != null && view.config() != null && !view.config().value().equals(newest)) {
+            newest = view.config().value();
+            history = history.with(newest, node.time().wall());
         }
         return history;
     }
@@ -90,6 +94,7 @@ final class DynamicCache implements AutoCloseable {
                 () -> {
                     ConfigDocument written = read().orElse(ConfigDocument.EMPTY);
                     ConfigHistory saved = ConfigHistory.EMPTY;
+                    boolean wasUp = false;
                     try (events) {
                         while (!closed) {
                             HaStatus status = node.status();
@@ -100,9 +105,15 @@ final class DynamicCache implements AutoCloseable {
                             if (ours
                                     && !current.root().isEmpty()
                                     && !current.equals(written)
-                                    && writeCopy(current)) {
+                                    && writeCopy(current, written)) {
                                 written = current;
                             }
+                            boolean up = status.postgres().isUp();
+                            if (up && !wasUp) {
+                                // A clone or a rewind may have brought the file of its source.
+                                saved = ConfigHistory.EMPTY;
+                            }
+                            wasUp = up;
                             ConfigHistory seen = history(node);
                             if (ours && !seen.equals(saved) && writeHistory(seen)) {
                                 saved = seen;
@@ -127,10 +138,20 @@ final class DynamicCache implements AutoCloseable {
         return ConfigDocument.of(root);
     }
 
-    private boolean writeCopy(ConfigDocument configuration) {
+    /// A secret that is changed or removed must not stay in the copy from a restored backup.
+    private boolean writeCopy(ConfigDocument configuration, ConfigDocument before) {
+        boolean keepsSecrets =
+                ConfigSecrets.of(configuration)
+                        .entrySet()
+                        .containsAll(ConfigSecrets.of(before).entrySet());
         return write(
                 SideFile.DYNAMIC_COPY,
-                _ -> DynamicCopy.write(dataDir, Json.compact(configuration.root())));
+                _ -> {
+                    if (!keepsSecrets) {
+                        DynamicCopy.deleteRestored(dataDir);
+                    }
+                    DynamicCopy.write(dataDir, Json.compact(configuration.root()));
+                });
     }
 
     private boolean writeHistory(ConfigHistory seen) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +26,7 @@ class ConfigHistoryTest {
             history = history.with(ttl(i), Instant.ofEpochSecond(i));
         }
 
-        ConfigHistory read = ConfigHistory.parse(history.text());
+        ConfigHistory read = ConfigHistory.parse(history.text(), ttl(30));
 
         assertThat(read).isEqualTo(history);
         assertThat(read.previous(ttl(30), 10)).contains(ttl(20));
@@ -51,5 +52,84 @@ class ConfigHistoryTest {
                 ConfigHistory.EMPTY.with(ttl(1), Instant.EPOCH).with(ttl(2), Instant.EPOCH);
 
         assertThat(history.previous(ttl(3), 1)).contains(ttl(2));
+    }
+
+    private static ConfigDocument withPassword(String password, int seconds) {
+        return ttl(seconds)
+                .with(
+                        "postgresql.parameters.archive_command",
+                        "push --password " + password + " %p")
+                .with("postgresql.pg_hba", List.of(ldap("first"), ldap("second")))
+                .with("tool.api_token", "token-" + password);
+    }
+
+    private static String ldap(String password) {
+        return "host all all all ldap ldapbindpasswd=" + password;
+    }
+
+    private static ConfigHistory of(ConfigDocument... configs) {
+        ConfigHistory history = ConfigHistory.EMPTY;
+        for (ConfigDocument config : configs) {
+            history = history.with(config, Instant.EPOCH);
+        }
+        return history;
+    }
+
+    @Test
+    void itStoresNoSecret() {
+        assertThat(of(withPassword("hunter", 1), withPassword("falcon", 1), ttl(1)).text())
+                .contains("push --password ****** %p")
+                .doesNotContain("hunter", "falcon", "first", "second")
+                // Release 0.7.0 would restore the masks in such a field.
+                .doesNotContain("\"config\"");
+    }
+
+    @Test
+    void anUndoKeepsTheSecretsThatHaveNotChanged() {
+        ConfigDocument current = withPassword("hunter", 2);
+        String text = of(withPassword("hunter", 1), current).text();
+
+        assertThat(ConfigHistory.parse(text, current).previous(current, 1))
+                .contains(withPassword("hunter", 1));
+    }
+
+    @Test
+    void aChangedSecretIsAChangeAndStaysMaskedInAnUndo() {
+        ConfigDocument last = withPassword("falcon", 1);
+        ConfigDocument current = withPassword("falcon", 2);
+        ConfigHistory history =
+                ConfigHistory.parse(of(withPassword("hunter", 1), last).text(), last)
+                        .with(current, Instant.EPOCH);
+
+        assertThat(history.changes().get(1).changes())
+                .containsExactly(
+                        "postgresql.parameters.archive_command: a secret was changed",
+                        "tool.api_token: a secret was changed");
+        assertThat(history.previous(current, 1)).contains(last);
+        assertThat(history.previous(current, 2))
+                .contains(withPassword("******", 1).with("tool.api_token", "******"));
+    }
+
+    @Test
+    void aSecretThatChangedWhileTheMemberWasDownIsNotTakenForTheEarlierOne() {
+        ConfigDocument last = withPassword("hunter", 1);
+        ConfigHistory read = ConfigHistory.parse(of(last).text(), last);
+
+        assertThat(read.previous(withPassword("falcon", 1), 1).orElseThrow().at("tool.api_token"))
+                .isEqualTo("******");
+    }
+
+    @Test
+    void theHistoryOfAnEarlierReleaseLosesItsSecrets() {
+        String stored =
+                """
+                [{"time": "2026-01-02T00:00:00Z", "config": {"ttl": 2}},
+                 {"time": "2026-01-01T00:00:00Z", "config": {"ttl": 1, "password": "hunter"}}]
+                """;
+
+        ConfigHistory read = ConfigHistory.parse(stored, ttl(2));
+
+        assertThat(read.text()).doesNotContain("hunter");
+        assertThat(read.previous(ttl(2), 1)).contains(ttl(1).with("password", "******"));
     }
 }

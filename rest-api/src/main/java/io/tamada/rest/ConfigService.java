@@ -35,6 +35,6 @@ public interface ConfigService {
     List<Change> history() throws InterruptedException;
 
     /// Returns the configuration that was in force this many changes before `current`, with the
-    /// `pause` of `current`.
+    /// `pause` of `current`. A secret that has changed since is masked.
     Optional<ConfigDocument> previous(ConfigDocument current, int steps);
 }

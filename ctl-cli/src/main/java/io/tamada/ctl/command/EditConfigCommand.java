@@ -183,7 +183,11 @@ final class EditConfigCommand extends CtlCommand {
     private ConfigDocument edited(ClusterClient target, ConfigDocument before, boolean edits) {
         ConfigDocument after;
         if (undo) {
-            after = target.previousConfig(before, steps == null ? 1 : steps);
+            int count = steps == null ? 1 : steps;
+            after =
+                    force
+                            ? target.previousConfig(before, count)
+                            : target.previousConfig(before, count, this::askSecret);
         } else if (edits || check) {
             after = withOptions(before);
         } else {
@@ -196,6 +200,10 @@ final class EditConfigCommand extends CtlCommand {
             show(before, after);
         }
         return after;
+    }
+
+    private String askSecret(String place) {
+        return ctl.dialogue().askHidden("Earlier secret in " + place + ", with any quotes");
     }
 
     /// Applies the edits in this order: replacement, patch, single settings, PostgreSQL parameters.

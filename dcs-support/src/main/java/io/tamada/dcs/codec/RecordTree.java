@@ -3,6 +3,7 @@ package io.tamada.dcs.codec;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.internal.ConfigSecrets;
 import io.tamada.ha.model.internal.MemberExtras;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;
@@ -134,6 +135,7 @@ final class RecordTree {
                 yield result;
             }
             case List<?> items -> items.stream().map(RecordTree::withoutSecrets).toList();
+            case String text -> ConfigSecrets.masked(text);
             default -> tree;
         };
     }

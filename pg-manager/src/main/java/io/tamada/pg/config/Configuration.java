@@ -444,18 +444,13 @@ public final class Configuration implements AutoCloseable {
     public void recheck() throws InterruptedException {
         writer.restorePasswordFile();
         restart.recheck();
-        boolean separate = !settings.get().configDir.equals(data.root());
-        boolean pending = state.pendingRestart().isPending();
-        if (!(separate || pending || trials.isDue()) || !isInService()) {
+        if (!isInService()) {
             return;
         }
         trials.repeatIfDue();
-        if (separate) {
-            // A new member gets its access rules from these copies, which must not undo a
-            // revocation.
-            writer.saveBackups();
-        }
-        if (pending) {
+        // The copies must keep no removed password, and give a new member no revoked access rule.
+        writer.saveBackups();
+        if (state.pendingRestart().isPending()) {
             recheckPending();
         }
     }

@@ -29,4 +29,9 @@ public final class DynamicCopy {
             write(dataDirectory, "{}");
         }
     }
+
+    /// Deletes the copy that [#setAside] has kept.
+    public static void deleteRestored(Path dataDirectory) throws IOException {
+        Files.deleteIfExists(SideFile.RESTORED_DYNAMIC_COPY.of(dataDirectory));
+    }
 }

@@ -1,7 +1,9 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.PendingRestart;
+import io.tamada.ha.model.internal.ConfigSecrets;
 import io.tamada.rest.ConfigService;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.http.Request;
@@ -143,11 +145,20 @@ record ConfigReviewEndpoint(HostProgram program, int bytesMax) {
                                 service.previous(
                                         body.section("config"),
                                         Math.clamp(steps, 1, Integer.MAX_VALUE)))
-                        .map(previous -> Response.json(200, previous.root()))
+                        .map(previous -> unlessIncomplete(previous, body))
                         .orElseGet(() ->
                                 Response.text(
                                         404, "This member does not remember that configuration"));
             }
         };
+    }
+
+    /// A client that does not expect a mask would store it in place of the secret.
+    private static Response unlessIncomplete(ConfigDocument previous, ConfigDocument request) {
+        List<ConfigSecrets.Place> missing =
+                ConfigSecrets.missing(previous, request.section("config"));
+        return missing.isEmpty() || Boolean.TRUE.equals(request.at("masked"))
+                ? Response.json(200, previous.root())
+                : Response.error(409, ErrorCode.INVALID_STATE, ConfigSecrets.notKept(missing));
     }
 }

@@ -13,6 +13,7 @@ import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.internal.ConfigSecrets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,6 +21,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The earlier dynamic configurations, which the members remember.
@@ -52,8 +55,42 @@ public record ConfigPast(ClusterAccess access) {
 
     /// Returns the configuration of this many changes ago. A pause is left as it is.
     ///
-    /// @throws InvalidRequest if no member remembers it, or it would promote or demote the cluster
-    public ConfigDocument previous(ConfigDocument current, int steps) {
+    /// @param ask is told where a secret has changed since, and returns it; null if nobody can be
+    ///   asked
+    /// @throws InvalidRequest if no member remembers it, it would promote or demote the cluster, or
+    ///   a secret is missing
+    public ConfigDocument previous(
+            ConfigDocument current, int steps, @Nullable UnaryOperator<String> ask) {
+        ConfigDocument masked = masked(current, steps);
+        List<ConfigSecrets.Place> missing = ConfigSecrets.missing(masked, current);
+        if (missing.isEmpty()) {
+            return masked;
+        }
+        if (ask == null) {
+            throw new InvalidRequest(Reason.INVALID_REQUEST, ConfigSecrets.notKept(missing));
+        }
+        return ConfigSecrets.replaced(
+                masked, (place, value) -> missing.contains(place) ? filled(place, ask) : value);
+    }
+
+    private static String filled(ConfigSecrets.Place place, UnaryOperator<String> ask) {
+        String[] parts = place.masked().split(Pattern.quote(ConfigSecrets.MASK), -1);
+        StringBuilder value = new StringBuilder(parts[0]);
+        for (int i = 1; i < parts.length; i++) {
+            String number = parts.length > 2 ? ", secret " + i : "";
+            String secret =
+                    ask.apply("%s (%s)%s".formatted(place.setting(), place.masked(), number));
+            if (secret.isEmpty()) {
+                throw new InvalidRequest(
+                        Reason.INVALID_REQUEST,
+                        "Nothing was changed, because no secret was given for " + place.setting());
+            }
+            value.append(secret).append(parts[i]);
+        }
+        return value.toString();
+    }
+
+    private ConfigDocument masked(ConfigDocument current, int steps) {
         Recollection best = best();
         RestReply reply =
                 access.api()
@@ -61,7 +98,7 @@ public record ConfigPast(ClusterAccess access) {
                                 best.member(),
                                 "POST",
                                 "config-previous",
-                                Map.of("config", current.root(), "steps", steps),
+                                Map.of("config", current.root(), "steps", steps, "masked", true),
                                 MemberApi.SHORT);
         if (!(MemberReplies.json(reply) instanceof Map<?, ?> root)) {
             throw new InvalidRequest(

@@ -1,0 +1,139 @@
+package io.tamada.ha.model.internal;
+
+import io.tamada.ha.model.ConfigDocument;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds and masks the secrets in a dynamic configuration: the values of settings that are named
+/// like one, and the passwords within connection strings, commands and access rules.
+public final class ConfigSecrets {
+
+    public static final String MASK = "******";
+
+    private static final Pattern ASSIGNED =
+            Pattern.compile(
+                    "(?i)((?:passw|secret|token|passphrase|access.key|cipher.pass)[\\w-]{0,30}\\s*[=:]\\s*|--pass\\w{0,10}\\s+)('[^']*'|\"[^\"]*\"|\\S+)");
+
+    private static final Pattern IN_URL = Pattern.compile("(://[^\\s:/@]*:)[^\\s/]+@");
+
+    /// A value or a list entry that has a secret.
+    ///
+    /// @param setting the dotted path
+    /// @param masked the text without its secrets
+    public record Place(String setting, String masked) {}
+
+    private ConfigSecrets() {}
+
+    public static boolean looksSecret(String key) {
+        String lower = key.toLowerCase(Locale.ROOT);
+        return Stream.of("password", "passwd", "secret", "token", "auth_data", "passphrase")
+                .anyMatch(lower::contains);
+    }
+
+    /// Whether all values at and below this key are masked.
+    public static boolean isSecret(String key) {
+        return looksSecret(key) && !key.equals("password_encryption");
+    }
+
+    public static ConfigDocument masked(ConfigDocument config) {
+        return replaced(config, (place, _) -> place.masked());
+    }
+
+    /// @param secret whether the value is at or below a [secret key][#isSecret]
+    public static @Nullable Object masked(@Nullable Object value, boolean secret) {
+        return replaced("", value, secret, (place, _) -> place.masked());
+    }
+
+    public static String masked(String text) {
+        return IN_URL.matcher(ASSIGNED.matcher(text).replaceAll("$1" + MASK))
+                .replaceAll("$1" + MASK + "@");
+    }
+
+    /// The patterns are slow on thousands of access rules, which the first test spares them.
+    private static boolean hasSecret(String text) {
+        return (text.contains("=") || text.contains(":") || text.contains("--"))
+                && (ASSIGNED.matcher(text).find() || IN_URL.matcher(text).find());
+    }
+
+    /// Returns the values that have secrets. The entries of a list that differ only in their
+    /// secrets have the same place, and are returned in their order.
+    public static Map<Place, List<Object>> of(ConfigDocument config) {
+        Map<Place, List<Object>> found = new LinkedHashMap<>();
+        var _ =
+                replaced(
+                        config,
+                        (place, value) -> {
+                            found.computeIfAbsent(place, _ -> new ArrayList<>()).add(value);
+                            return value;
+                        });
+        return found;
+    }
+
+    /// Returns the places that have a mask instead of their secret. Asterisks that `current` has
+    /// too are somebody's choice of a value.
+    public static List<Place> missing(ConfigDocument earlier, ConfigDocument current) {
+        Map<Place, List<Object>> present = of(current);
+        return of(earlier).entrySet().stream()
+                .filter(e -> e.getValue().contains(e.getKey().masked()))
+                .filter(e -> !e.getValue().equals(present.get(e.getKey())))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /// Says why an earlier configuration cannot be restored without these secrets.
+    public static String notKept(Collection<Place> missing) {
+        Set<String> settings = new TreeSet<>();
+        missing.forEach(place -> settings.add(place.setting()));
+        return "The history keeps no secrets, and those in %s have changed since; run tamadactl edit-config --undo without --force, which asks for them, or set the earlier values yourself"
+                .formatted(String.join(", ", settings));
+    }
+
+    /// Replaces each value that has a secret by the result of the function.
+    public static ConfigDocument replaced(
+            ConfigDocument config, BiFunction<Place, Object, Object> replacement) {
+        return ConfigDocument.of(replacedEntries("", config.root(), false, replacement));
+    }
+
+    private static @Nullable Object replaced(
+            String path,
+            @Nullable Object value,
+            boolean secret,
+            BiFunction<Place, Object, Object> replacement) {
+        return switch (value) {
+            case null -> null;
+            case Map<?, ?> map -> replacedEntries(path, map, secret, replacement);
+            case List<?> list -> {
+                List<@Nullable Object> items = new ArrayList<>();
+                list.forEach(item -> items.add(replaced(path, item, secret, replacement)));
+                yield items;
+            }
+            case String text when !secret ->
+                    hasSecret(text) ? replacement.apply(new Place(path, masked(text)), text) : text;
+            default -> secret ? replacement.apply(new Place(path, MASK), value) : value;
+        };
+    }
+
+    private static Map<String, @Nullable Object> replacedEntries(
+            String path,
+            Map<?, ?> map,
+            boolean secret,
+            BiFunction<Place, Object, Object> replacement) {
+        Map<String, @Nullable Object> result = new LinkedHashMap<>();
+        map.forEach((key, value) -> {
+            String name = String.valueOf(key);
+            String below = path.isEmpty() ? name : path + "." + name;
+            result.put(name, replaced(below, value, secret || isSecret(name), replacement));
+        });
+        return result;
+    }
+}
