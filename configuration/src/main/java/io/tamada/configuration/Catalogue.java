@@ -3,6 +3,7 @@ package io.tamada.configuration;
 import io.tamada.configuration.Setting.Layer;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.internal.ConfigSecrets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -159,13 +160,7 @@ public final class Catalogue {
     /// name suggests a secret is treated as one.
     public boolean isSecret(List<String> path) {
         return local(path).map(Setting::secret).orElse(false)
-                || path.stream().anyMatch(Catalogue::looksSecret)
+                || path.stream().anyMatch(ConfigSecrets::looksSecret)
                 || (path.size() > 1 && isSecret(path.subList(0, path.size() - 1)));
-    }
-
-    static boolean looksSecret(String key) {
-        String lower = key.toLowerCase(java.util.Locale.ROOT);
-        return Stream.of("password", "passwd", "secret", "token", "auth_data", "passphrase")
-                .anyMatch(lower::contains);
     }
 }

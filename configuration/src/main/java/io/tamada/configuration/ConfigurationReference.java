@@ -64,8 +64,8 @@ public final class ConfigurationReference {
 
             | Input | Start and reload | `--validate-config` |
             |---|---|---|
-            | An unknown or misplaced key; an unknown variable | Warning | Warning |
-            | A key that resembles a known one; a misindented section; an empty value; the section of an unused DCS | Warning; it is ignored | Error |
+            | An unknown or misplaced key; a misindented section; an unknown variable | Warning | Warning |
+            | A key that resembles a known one; an empty value; the section of an unused DCS | Warning; it is ignored | Error |
             | An invalid value in `log`, `journal`, `tags`, `watchdog` or `bootstrap`, for a boolean, or for a tuning setting | Warning that names the value used instead | Error |
             | A variable that cannot be converted, unless it restricts access to the REST API or belongs to `citus` | Warning; the file's value is used | Error |
             | A file that does not exist, when the environment holds a complete configuration | Warning | Error |

@@ -202,8 +202,11 @@ final class CrossChecks {
             problem =
                     "no client certificate is trusted, so every request that requires one is rejected; set restapi.cafile";
         } else if (mode.equalsIgnoreCase("required") && text("ctl", "certfile") == null) {
-            problem =
-                    "this member has no client certificate, so members with this setting reject its requests and no switchover works; set ctl.certfile";
+            // There may be no other member, or they may have another setting.
+            findings.notice(
+                    place("restapi", "verify_client"),
+                    "restapi.verify_client",
+                    "this member has no client certificate, so members with this setting reject its requests and no switchover works; set ctl.certfile");
         }
         if (problem != null) {
             findings.invalid(place("restapi", "verify_client"), "restapi.verify_client", problem);
@@ -247,10 +250,7 @@ final class CrossChecks {
         String tooLarge =
                 ConfigLimit.objection(
                         ConfigDocument.EMPTY, local.document().section("bootstrap", "dcs"));
-        if (tooLarge != null
-                && !ConfigLimit.isReadable(local.document().section("bootstrap", "dcs").root())) {
-            findings.refuse(place("bootstrap", "dcs"), "bootstrap.dcs", tooLarge);
-        } else if (tooLarge != null) {
+        if (tooLarge != null) {
             findings.invalid(place("bootstrap", "dcs"), "bootstrap.dcs", tooLarge);
         }
 

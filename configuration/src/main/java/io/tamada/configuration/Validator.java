@@ -4,6 +4,7 @@ import io.tamada.configuration.Catalogue.Branch;
 import io.tamada.configuration.Finding.Severity;
 import io.tamada.configuration.Setting.Layer;
 import io.tamada.configuration.Setting.Need;
+import io.tamada.ha.model.internal.ConfigSecrets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -124,7 +125,7 @@ final class Validator {
         if (elsewhere.isPresent()) {
             findings.notice(place, shown, "has no effect here; move it to " + elsewhere.get());
         } else if (section.isPresent()) {
-            findings.invalid(
+            findings.notice(
                     place,
                     shown,
                     "has no effect here; correct the indentation, so that it becomes "
@@ -200,7 +201,7 @@ final class Validator {
         boolean besideSecret =
                 branch.children.values().stream()
                         .anyMatch(child -> child.setting != null && child.setting.secret());
-        boolean mayBeSecret = value == null && (besideSecret || Catalogue.looksSecret(key));
+        boolean mayBeSecret = value == null && (besideSecret || ConfigSecrets.looksSecret(key));
         boolean shown = PLAIN_KEY.matcher(key).matches() && (near || !mayBeSecret);
         List<String> parent = path.subList(0, path.size() - 1);
         return shown ? name(path) : parent.isEmpty() ? "a key" : "a key in " + name(parent);

@@ -103,7 +103,7 @@ class ValidatorTest {
                 "bootstrap: | '  watchdog: {mode: required}'     | bootstrap.watchdog | watchdog",
                 "''         | 'callbacks: {on_start: /bin/true}' | callbacks          | postgresql.callbacks"
             })
-    void aMisindentedSectionFailsValidation(String after, String line, String path, String meant) {
+    void aMisindentedSectionGetsAWarning(String after, String line, String path, String meant) {
         String yaml =
                 after.isEmpty()
                         ? ShelfConfiguration.COMPLETE + line + "\n"
@@ -112,14 +112,14 @@ class ValidatorTest {
         assertThat(findings(yaml))
                 .singleElement()
                 .satisfies(finding -> {
-                    assertThat(finding.severity()).isEqualTo(Severity.INVALID);
+                    assertThat(finding.severity()).isEqualTo(Severity.NOTICE);
                     assertThat(finding.path()).isEqualTo(path);
                     assertThat(finding.text()).endsWith(" " + meant);
                 });
     }
 
     @Test
-    void aMemberThatRequiresClientCertificatesNeedsOneItself() {
+    void aMemberThatRequiresClientCertificatesIsWarnedIfItHasNone() {
         String yaml =
                 changed(
                         "restapi:\n",
@@ -128,7 +128,7 @@ class ValidatorTest {
         assertThat(findings(yaml))
                 .singleElement()
                 .satisfies(finding -> {
-                    assertThat(finding.severity()).isEqualTo(Severity.INVALID);
+                    assertThat(finding.severity()).isEqualTo(Severity.NOTICE);
                     assertThat(finding.text()).contains("set ctl.certfile");
                 });
         assertThat(findings(yaml + "ctl: {certfile: /a.crt}\n")).isEmpty();
@@ -402,5 +402,15 @@ class ValidatorTest {
         assertThat(findings(changed("password: open-sesame-rest", "password: [open-sesame]")))
                 .isNotEmpty()
                 .allSatisfy(finding -> assertThat(finding.toString()).doesNotContain("sesame"));
+    }
+
+    @Test
+    void anOversizedBootstrapSectionDoesNotPreventAStart() {
+        String own = "    own: [" + "[],".repeat(31_000) + "1]\n";
+
+        assertThat(findings(changed("  dcs:\n", "  dcs:\n" + own)))
+                .filteredOn(finding -> finding.text().contains("would exceed"))
+                .extracting(Finding::severity)
+                .containsExactly(Severity.INVALID);
     }
 }
