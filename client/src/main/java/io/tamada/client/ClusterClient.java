@@ -354,8 +354,8 @@ public final class ClusterClient implements AutoCloseable {
     ///
     /// The change is refused if it adds a problem that [#checkConfig] reports, such as a misspelled
     /// setting or a value that a member's PostgreSQL rejects. So is an empty result, and a change
-    /// that a member does not try because it rejects this client's credentials. Other unknown keys
-    /// are stored.
+    /// that no member tries because they reject this client's credentials. Other unknown keys are
+    /// stored.
     public OperationResult editConfig(UnaryOperator<ConfigDocument> change) {
         return checked(access -> new ConfigEdit(access).apply(change, false));
     }

@@ -90,7 +90,7 @@ public final class ConfigurationReference {
 
             | Input | Limit |
             |---|---|
-            | A file or standard input: YAML, SQL, PEM, a kubeconfig; all revocation lists of a login together | %1$d bytes |
+            | A file or standard input: YAML, SQL, PEM, a revocation list, a kubeconfig | %1$d bytes |
             | YAML; the files of a directory count together, and an alias counts as the values it refers to | %1$d characters of text, %2$d values, %3$d levels, %4$d characters in a line, %5$d files |
             | The dynamic configuration, also in `bootstrap.dcs`. A larger one can be changed but cannot grow, and a pause is always accepted | %6$d bytes (256 kB on Kubernetes), %7$d values, %3$d levels |
             | PostgreSQL's text files, the agent's records in and beside the data directory, a password file, and PgBouncer's `auth_file` and `auth_hba_file` | %1$d bytes, %8$d lines |

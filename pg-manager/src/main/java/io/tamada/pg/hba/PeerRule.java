@@ -1,5 +1,6 @@
 package io.tamada.pg.hba;
 
+import java.util.stream.Stream;
 import io.tamada.pg.sql.Sql;
 import java.util.List;
 
@@ -7,6 +8,7 @@ import java.util.List;
 public record PeerRule(String role) {
 
     private static final String MAP = "tamada_agent";
+    private static final String KEPT = " # for the agent's rule in pg_hba.conf";
 
     /// Returns the entry for `pg_hba.conf`.
     public String entry() {
@@ -15,9 +17,27 @@ public record PeerRule(String role) {
 
     /// Returns the lines that the entry needs in `pg_ident.conf`.
     public List<String> mapping() {
-        return isMapped()
-                ? List.of(MAP + " " + Sql.identifier(systemUser()) + " " + Sql.identifier(role))
-                : List.of();
+        return isMapped() ? List.of(mapLine()) : List.of();
+    }
+
+    /// Returns the user's lines of `pg_ident.conf`, with the mapping for as long as an entry of
+    /// `pg_hba.conf` names it.
+    public List<String> keptIn(List<String> ident, List<String> hba) {
+        boolean named =
+                AccessLine.in(hba, true).stream()
+                        .flatMap(line -> AccessLine.fields(line.code()))
+                        .anyMatch(field -> AccessLine.bare(field).equals("map=" + MAP));
+        // It comes first, because the user's last line may end with a backslash.
+        return named ? Stream.concat(Stream.of(mapLine() + KEPT), ident.stream()).toList() : ident;
+    }
+
+    /// Returns the lines of `pg_ident.conf` without the one that [#keptIn] has added.
+    public static List<String> withoutKept(List<String> ident) {
+        return ident.stream().filter(line -> !line.endsWith(KEPT)).toList();
+    }
+
+    private String mapLine() {
+        return MAP + " " + Sql.identifier(systemUser()) + " " + Sql.identifier(role);
     }
 
     /// Whether the role and the operating system user have different names.

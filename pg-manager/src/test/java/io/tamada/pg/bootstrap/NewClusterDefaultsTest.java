@@ -1,5 +1,7 @@
 package io.tamada.pg.bootstrap;
 
+import io.tamada.pg.hba.PeerRule;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -79,6 +81,34 @@ class NewClusterDefaultsTest extends ServerFixture {
         server.bootstrap();
 
         assertThat(server.sql("SHOW data_checksums")).isEqualTo("off");
+    }
+
+    @Test
+    void theAgentsMappingStaysInTheUsersIdentFileWhileARuleNamesIt() {
+        TestServer server =
+                bare(
+                        "one",
+                        Map.of(
+                                "authentication",
+                                Map.of("superuser", Map.of("username", "super")),
+                                "pg_ident",
+                                List.of("staff alice analyst")),
+                        Map.of("pg_hba", List.of("local reports all peer map=staff")));
+        server.bootstrap();
+        server.restartAgent();
+
+        server.primary();
+        Path ident = server.data().resolve("pg_ident.conf");
+        assertThat(lines(ident))
+                .contains("staff alice analyst")
+                .filteredOn(line -> line.startsWith("tamada_agent"))
+                .hasSize(1);
+        assertThat(
+                        new PeerRule("super")
+                                .keptIn(
+                                        List.of("staff alice analyst"),
+                                        List.of("local all all peer # map=tamada_agent")))
+                .containsExactly("staff alice analyst");
     }
 
     @Test

@@ -253,10 +253,11 @@ public final class ConfigFiles {
         values.remove("hba_file", hba().toString());
         values.remove("ident_file", ident().toString());
         values.remove("hosts_file", hosts().toString());
+        List<String> ident = ownLines(ident());
         return new ServerConfig(
                 values,
                 ownLines(hba()),
-                ownLines(ident()),
+                ident == null ? null : PeerRule.withoutKept(ident),
                 ownLines(hosts()),
                 baseConf().getFileName().toString().equals(included) ? null : included);
     }
@@ -345,10 +346,13 @@ public final class ConfigFiles {
         return writeList(hba(), "hba_file", lines, parameters);
     }
 
-    /// Writes `pg_ident.conf` if the agent manages it.
+    /// Writes `pg_ident.conf` if the agent manages it. `pg_hba.conf` must be written first.
     public boolean writeIdent(@Nullable List<String> lines, Parameters parameters)
             throws IOException {
-        return writeListOrCreate(ident(), "ident_file", lines, parameters);
+        PeerRule agent = new PeerRule(settings.get().superuser.usernameOrSystemUser());
+        List<String> all =
+                lines == null || lines.isEmpty() ? null : agent.keptIn(lines, activeHba());
+        return writeListOrCreate(ident(), "ident_file", all, parameters);
     }
 
     /// Writes `pg_hosts.conf` if the agent manages it.
