@@ -108,6 +108,67 @@ class StandbyChoiceRulesTest {
         }
     }
 
+    private Given inSites(String crossSite) {
+        return a.site("a", "east")
+                .site("b", "east")
+                .site("c", "west")
+                .config("synchronous_cross_site", crossSite);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"prefer_remote, c, b", "balanced, c, b", "prefer_local, b, c", "remote_only, c, c"})
+    void a_standby_that_can_be_promoted_comes_before_the_preferred_site(
+            String crossSite, String nofailover, String chosen) {
+        Turn turn =
+                inSites(crossSite)
+                        .member(nofailover, m -> m.tags(new Tags(Map.of("nofailover", true))))
+                        .sync("a", "", 0)
+                        .primary(
+                                1, 2000, "", sender("b", "async", 2000), sender("c", "async", 2000))
+                        .turn();
+        assertThat(turn.ordered(Rule.SYNC_NAMES))
+                .isEqualTo(new PostgresOrder.SetSynchronousStandbys(chosen));
+    }
+
+    @Test
+    void lag_is_measured_against_the_best_standby_of_all_sites() {
+        Turn turn =
+                inSites("local_only")
+                        .config("maximum_lag_on_syncnode", 100)
+                        .sync("a", "", 0)
+                        .primary(
+                                1, 9000, "", sender("b", "async", 2000), sender("c", "async", 2000))
+                        .turn();
+        assertThat(turn.ordered(Rule.SYNC_NAMES))
+                .isEqualTo(new PostgresOrder.SetSynchronousStandbys("b"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "on | 0 | 2 (b,c) | c",
+                "quorum | 0 | ANY 2 (b,c) | ANY 1 (c)",
+                "quorum | 1 | ANY 1 (b,c) | ANY 1 (__patroni_strict_sync_replica_placeholder__)"
+            })
+    void strict_mode_keeps_an_absent_standby_of_an_allowed_site_if_it_has_every_commit(
+            String mode, int quorum, String before, String after) {
+        Turn turn =
+                inSites("remote_only")
+                        .config("synchronous_mode", mode)
+                        .config("synchronous_mode_strict", true)
+                        .sync("a", "bc", quorum)
+                        .primary(
+                                1,
+                                2000,
+                                before,
+                                sender("b", mode.equals("on") ? "sync" : "quorum", 2000))
+                        .turn();
+        assertThat(turn.rules()).containsSubsequence(Rule.SYNC_KEY, Rule.SYNC_NAMES);
+        assertThat(turn.ordered(Rule.SYNC_NAMES))
+                .isEqualTo(new PostgresOrder.SetSynchronousStandbys(after));
+    }
+
     @Test
     void the_timeout_can_be_turned_off() {
         a.config("synchronous_standby_timeout", 0).commitsWait = true;

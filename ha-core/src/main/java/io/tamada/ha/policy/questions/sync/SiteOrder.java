@@ -11,7 +11,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Applies `synchronous_cross_site` to the standbys of a primary. Within a site they keep their
-/// order.
+/// order. A standby that can be promoted comes before the preferred site, because there is no
+/// failover without one.
 ///
 /// @param own the primary's site; null for none
 public record SiteOrder(CrossSiteMode mode, @Nullable String own) {
@@ -40,13 +41,15 @@ public record SiteOrder(CrossSiteMode mode, @Nullable String own) {
         if (mode == CrossSiteMode.ANY) {
             return rows;
         }
-        Comparator<StandbyRow> unknownLast = Comparator.comparing(row -> row.site() == null);
+        Comparator<StandbyRow> usableFirst =
+                Comparator.comparing((StandbyRow row) -> !row.mayLead())
+                        .thenComparing(row -> row.site() == null);
         Comparator<StandbyRow> order =
                 mode == CrossSiteMode.BALANCED
-                        ? unknownLast
+                        ? usableFirst
                                 .thenComparingLong(row -> turn(rows, row))
                                 .thenComparing(row -> Objects.equals(row.site(), own))
-                        : unknownLast.thenComparing(row -> !prefers(row.site()));
+                        : usableFirst.thenComparing(row -> !prefers(row.site()));
         return rows.stream().filter(row -> allows(row.site())).sorted(order).toList();
     }
 

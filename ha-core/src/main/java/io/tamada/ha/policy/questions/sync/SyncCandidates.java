@@ -82,7 +82,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
     /// Returns the standbys that may be synchronous, best first, whether or not they have stalled.
     public static List<StandbyRow> eligible(
             Knowledge k, ClusterView view, LocalPostgres.Primary p) {
-        return withinLag(k, p, SiteOrder.of(k).apply(rows(k, view, p)));
+        return SiteOrder.of(k).apply(withinLag(k, p, rows(k, view, p)));
     }
 
     private static List<StandbyRow> rows(Knowledge k, ClusterView view, LocalPostgres.Primary p) {

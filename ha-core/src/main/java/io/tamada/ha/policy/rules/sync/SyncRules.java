@@ -6,6 +6,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Versioned;
@@ -46,14 +47,9 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         d.memory.replication = d.memory.replication.confirmed(found.memory());
         SyncNames running = SyncNames.parse(p.synchronousStandbyNames());
         SyncState key = view.sync().value();
-        SiteOrder sites = SiteOrder.of(d);
-        // Strict mode keeps waiting for its last standbys, but those of an excluded site must not
-        // acknowledge.
-        if (found.active().isEmpty()
-                && key.standbys().stream()
-                        .map(view::member)
-                        .anyMatch(member -> member != null && !sites.allows(member.site()))) {
-            return new SyncStep.WriteKey(SyncState.of(d.me(), Set.of(), 0));
+        SyncState allowed = found.active().isEmpty() ? withoutExcludedSites(key) : key;
+        if (!allowed.equals(key)) {
+            return new SyncStep.WriteKey(allowed);
         }
         if (key.isLeader(d.me()) && !(mode.isStrict() && found.active().isEmpty())) {
             int needed = Math.min(running.number(), mode.wanted());
@@ -91,6 +87,20 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         Set<MemberName> returning =
                 AbsentStandbys.returning(d, view, found.active(), mode.wanted());
         return returning.isEmpty() ? step : new SyncStep.Await(returning + " to catch up");
+    }
+
+    /// Strict mode keeps waiting for its last standbys, but those of an excluded site must not
+    /// acknowledge. The others stay in the key only if each of them has every commit.
+    private SyncState withoutExcludedSites(SyncState key) {
+        SiteOrder sites = SiteOrder.of(d);
+        Set<MemberName> rest = new TreeSet<>(key.standbys());
+        if (!rest.removeIf(
+                name ->
+                        view.member(name) instanceof MemberStatus member
+                                && !sites.allows(member.site()))) {
+            return key;
+        }
+        return SyncState.of(d.me(), key.isLeader(d.me()) && key.quorum() == 0 ? rest : Set.of(), 0);
     }
 
     public @Nullable Decision decide(SyncStep next) {
