@@ -38,12 +38,11 @@ public final class ToolLogin implements AutoCloseable {
         return login;
     }
 
-    /// Returns the login of a user's script, which gets the connection string that Patroni would
-    /// pass.
+    /// Returns the login of a user's script, which gets no session options.
     static ToolLogin forScript(
             Clients clients, ServerAddress address, Credentials role, String database)
             throws IOException, InterruptedException {
-        return of(clients, address, role, ConnInfo.to(address, role, database));
+        return of(clients, address, role, ConnInfo.to(address, role, database).withKeepalives());
     }
 
     private static ToolLogin of(

@@ -103,7 +103,10 @@ class ReplicaMethodsTest {
                         "--scope=test",
                         "--role=replica",
                         "--datadir=" + replica.data())
-                .anyMatch(a -> a.startsWith("--connstring=") && a.contains("user=repl"))
+                .anyMatch(a ->
+                        a.startsWith("--connstring=")
+                                && a.contains("user=repl")
+                                && a.contains("keepalives_idle="))
                 .noneMatch(a -> a.contains("password"));
     }
 

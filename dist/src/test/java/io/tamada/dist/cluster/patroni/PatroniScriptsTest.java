@@ -74,10 +74,10 @@ class PatroniScriptsTest {
         assertThat(patroni.calls().remove("by hand pg2")).isEmpty();
         assertThat(tamada.calls().remove("by hand pg2"))
                 .containsExactly("on_role_change demoted demo", "on_role_change primary demo");
-        assertThat(tamada.calls().toString().replace(" application_name=tamada", ""))
+        assertThat(comparable(tamada.calls()))
                 .contains("pre_promote", "post_bootstrap", "on_restart", "--role=replica")
                 .isEqualTo(
-                        patroni.calls().toString().replace("on_stop demoted", "on_stop primary"));
+                        comparable(patroni.calls()).replace("on_stop demoted", "on_stop primary"));
 
         // The first three come from the launcher of the unpacked Patroni.
         patroni.contexts()
@@ -90,6 +90,14 @@ class PatroniScriptsTest {
         assertThat(tamada.contexts())
                 .contains("on_start has KUBERNETES_OF_THE_SITE")
                 .isEqualTo(patroni.contexts());
+    }
+
+    /// Removes the connection options that differ. Patroni 4 has no keepalives.
+    private static String comparable(Map<String, List<String>> calls) {
+        return calls.toString()
+                .replaceAll(
+                        " (application_name=tamada|(connect_timeout|keepalives_\\w+|tcp_user_timeout)=\\d+)",
+                        "");
     }
 
     private Life live(String name, Software software) throws Exception {
