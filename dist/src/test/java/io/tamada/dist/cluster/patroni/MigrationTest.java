@@ -67,6 +67,9 @@ class MigrationTest {
             Files.writeString(
                     etc.resolve("postgresql.conf"),
                     "data_directory = '%s'\ninclude_dir = 'conf.d'\n".formatted(member.data()));
+            // Patroni would restore a missing base file from the backup in the leader's data, which
+            // names another directory on this host. Only Debian's build keeps backups elsewhere.
+            Files.copy(etc.resolve("postgresql.conf"), etc.resolve("postgresql.base.conf"));
             Files.writeString(
                     Files.createDirectory(etc.resolve("conf.d")).resolve("own.conf"),
                     "work_mem = 9MB\n");
