@@ -4,6 +4,7 @@ import io.tamada.client.internal.GroupView;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +73,8 @@ public final class ClusterSnapshot {
     /// Returns a member's role as `GET /cluster` names it. During an [#outage()] it may also be
     /// `last_leader` or `unknown`.
     public String role(MemberStatus member) {
-        return group.role(member);
+        String role = group.role(member);
+        return role.equals("leader") && member.isPromoting() ? MemberRole.PROMOTED.text() : role;
     }
 
     /// Returns a member's state as `GET /cluster` names it.

@@ -2,6 +2,8 @@ package io.tamada.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterMember;
 import io.tamada.ctl.terminal.Console;
 import io.tamada.ctl.terminal.TerminalConsole;
 import java.io.ByteArrayOutputStream;
@@ -223,6 +225,29 @@ class ListCommandTest {
                 .key("config", "{\"synchronous_mode\":\"quorum\"}")
                 .key("sync", "{\"leader\":\"pg0\",\"quorum\":0,\"sync_standby\":\"PG1\"}");
         assertThat(bench.run("list").out()).contains("| Quorum Standby |");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\"role\":\"promoted\"",
+                "\"role\":\"replica\",\"software\":\"tamada 0.7.0\""
+            })
+    void aLeaderInRecoveryIsPromotedAndMatchesOnlyTheRoleLeader(String fields) {
+        bench.pair()
+                .key(
+                        "members/pg0",
+                        "{\"conn_url\":\"postgres://127.0.0.1:1/p\",\"state\":\"running\",\"replication_state\":\"streaming\","
+                                + fields
+                                + "}");
+
+        assertThat(bench.run("topology").out()).containsPattern("\\| pg0 .* Promoted +\\| running");
+        assertThat(bench.run("dsn --role leader").out()).isEqualTo("host=127.0.0.1 port=1\n");
+        assertThat(bench.run("dsn --role primary").code()).isEqualTo(1);
+        assertThat(bench.run("dsn --role standby-leader").code()).isEqualTo(1);
+        try (ClusterClient client = bench.client()) {
+            assertThat(client.members().getFirst().role()).isEqualTo(ClusterMember.Role.LEADER);
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tamada.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.testkit.internal.StoreNetwork;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +77,27 @@ class QueryCommandTest {
         @Override
         public void close() throws IOException {
             socket.close();
+        }
+    }
+
+    @Test
+    void aRepeatedQueryGoesOnWhileTheDcsIsUnreachable() {
+        AtomicBoolean down = new AtomicBoolean();
+        try (Bench bench =
+                new Bench(
+                        home,
+                        _ ->
+                                down.get()
+                                        ? new StoreNetwork.Fate.RequestLost()
+                                        : StoreNetwork.AT_ONCE)) {
+            bench.pair().key("members/pg0", "{\"state\":\"running\",\"role\":\"primary\"}");
+
+            Bench.Ran ran = bench.whileWaiting(1, () -> down.set(true)).run("query -w 1 -c 1");
+
+            assertThat(ran.out().lines())
+                    .hasSize(2)
+                    .allMatch(line -> line.endsWith("No connection is available"));
+            assertThat(ran.err()).contains("using the last known members");
         }
     }
 

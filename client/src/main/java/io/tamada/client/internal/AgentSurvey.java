@@ -129,7 +129,7 @@ public final class AgentSurvey {
                 status.connUrl(
                         "postgres://" + bracketed(host) + ":" + member.get("port") + "/postgres");
             }
-            if (String.valueOf(member.get("role")).endsWith("leader")) {
+            if (String.valueOf(member.get("role")).matches(".*leader|promoted")) {
                 status.role(GroupView.LAST_LEADER);
             }
             known.put(name, status.build());

@@ -41,7 +41,8 @@ final class FailoverCommand extends CtlCommand {
     @Option(
             names = "--site",
             paramLabel = "SITE",
-            description = "Offer only the members of this site as candidates.")
+            description =
+                    "Offer only the members of this site as candidates, instead of --candidate.")
     private @Nullable String site;
 
     @Option(names = "--force", description = "Do not ask for confirmation.")
@@ -53,6 +54,7 @@ final class FailoverCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
+        RoleTransfer.checkTarget(candidate, site);
         RoleTransfer transfer = RoleTransfer.begin(ctl, "failover", cluster, group, force);
         String to = transfer.candidate(candidate, site, !force);
         if (to == null) {

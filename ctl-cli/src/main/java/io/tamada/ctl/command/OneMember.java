@@ -4,6 +4,7 @@ import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.ctl.CtlError;
 import io.tamada.ha.model.MemberStatus;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Selects the member for `dsn` and `query`.
@@ -16,7 +17,12 @@ final class OneMember {
     static @Nullable MemberStatus find(
             ClusterClient cluster, @Nullable RoleFilter role, @Nullable String name) {
         check(role, name);
-        for (ClusterSnapshot view : cluster.snapshots()) {
+        return find(cluster.snapshots(), role, name);
+    }
+
+    static @Nullable MemberStatus find(
+            List<ClusterSnapshot> groups, @Nullable RoleFilter role, @Nullable String name) {
+        for (ClusterSnapshot view : groups) {
             for (MemberStatus m : view.members()) {
                 boolean wanted =
                         name != null

@@ -1,6 +1,8 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClientException;
 import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Outcome;
 import io.tamada.client.ServerAddress;
 import io.tamada.ctl.ConfigSource;
@@ -13,6 +15,7 @@ import io.tamada.ctl.sql.SqlClient;
 import io.tamada.ctl.sql.SqlValues;
 import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.internal.Errors;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -102,6 +105,9 @@ final class QueryCommand extends CtlCommand {
 
     @Mixin private WatchOptions watch = new WatchOptions();
 
+    /// What the DCS showed last; null before the first run.
+    private @Nullable List<ClusterSnapshot> lastRead;
+
     QueryCommand(Ctl ctl) {
         super(ctl);
     }
@@ -132,8 +138,21 @@ final class QueryCommand extends CtlCommand {
         return name.equals("-") ? console().readAll() : ConfigSource.text(Path.of(name));
     }
 
+    /// A repeated query goes on while the DCS is unreachable.
+    private List<ClusterSnapshot> read(ClusterClient target) {
+        try {
+            lastRead = target.snapshots();
+        } catch (ClientException.Unavailable e) {
+            if (lastRead == null) {
+                throw e;
+            }
+            console().printError("Warning: " + Errors.text(e) + "; using the last known members");
+        }
+        return lastRead;
+    }
+
     private Outcome round(ClusterClient target, String sql, @Nullable String secret) {
-        MemberStatus found = OneMember.find(target, role, member);
+        MemberStatus found = OneMember.find(read(target), role, member);
         ServerAddress address = found == null ? null : ServerAddress.of(found.connUrl());
         SqlClient client =
                 new SqlClient(

@@ -24,10 +24,11 @@ enum RoleFilter {
 
     boolean includes(ClusterSnapshot view, MemberStatus member) {
         boolean leads = view.isLeader(member);
+        boolean serves = leads && !view.role(member).equals(MemberRole.PROMOTED.text());
         return switch (this) {
             case LEADER -> leads;
-            case PRIMARY -> leads && !member.role().equals(MemberRole.STANDBY_LEADER.text());
-            case STANDBY_LEADER -> leads && member.knownRole().orElse(null) != MemberRole.PRIMARY;
+            case PRIMARY -> serves && !member.role().equals(MemberRole.STANDBY_LEADER.text());
+            case STANDBY_LEADER -> serves && member.knownRole().orElse(null) != MemberRole.PRIMARY;
             case REPLICA, STANDBY -> !leads;
             case ANY -> true;
         };

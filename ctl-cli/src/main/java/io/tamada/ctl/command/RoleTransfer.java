@@ -42,6 +42,12 @@ record RoleTransfer(Ctl ctl, String action, ClusterClient cluster, ClusterSnapsh
         return new RoleTransfer(ctl, action, cluster, cluster.snapshot());
     }
 
+    static void checkTarget(@Nullable String candidate, @Nullable String site) {
+        if (candidate != null && site != null) {
+            throw new CtlError("--candidate and --site are mutually exclusive options");
+        }
+    }
+
     /// The given or prompted candidate; null for any.
     @Nullable String candidate(@Nullable String given, @Nullable String site, boolean mayAsk) {
         if (!ctl.asPatronictl()
@@ -52,7 +58,7 @@ record RoleTransfer(Ctl ctl, String action, ClusterClient cluster, ClusterSnapsh
         if (view.candidates(null).isEmpty()) {
             throw new CtlError("No candidates found to %s to".formatted(action));
         }
-        List<String> offered = view.candidates(given == null ? site : null);
+        List<String> offered = view.candidates(site);
         if (offered.isEmpty()) {
             throw new CtlError("No candidates found to %s to in site %s".formatted(action, site));
         }
@@ -62,6 +68,11 @@ record RoleTransfer(Ctl ctl, String action, ClusterClient cluster, ClusterSnapsh
                         .collect(Collectors.joining(", ", "[", "]"));
         String answer =
                 given != null ? given : mayAsk ? ctl.dialogue().ask("Candidate " + shown, "") : "";
+        if (site != null && !answer.isEmpty() && !offered.contains(answer)) {
+            throw new CtlError(
+                    "Member %s does not exist in site %s of cluster %s or is tagged as nofailover"
+                            .formatted(answer, site, cluster.scope()));
+        }
         return answer.isEmpty() ? null : answer;
     }
 

@@ -91,9 +91,7 @@ final class SwitchoverCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        if (site != null && candidate != null) {
-            throw new CtlError("--site and --candidate exclude each other");
-        }
+        RoleTransfer.checkTarget(candidate, site);
         Duration gap = maxGap == null ? null : TimeText.span(maxGap);
         RoleTransfer transfer =
                 RoleTransfer.begin(ctl, "switchover", cluster, group, force || dryRun);
@@ -103,10 +101,7 @@ final class SwitchoverCommand extends CtlCommand {
             throw new CtlError("This cluster has no leader");
         }
         confirmLeader(transfer, current);
-        String to =
-                site != null
-                        ? SwitchoverRequest.toSite(site).candidate()
-                        : transfer.candidate(candidate, null, !force && !dryRun);
+        String to = target(transfer);
         // A wrong candidate is reported before the question about the time.
         Operation<?> now =
                 operations.switchover(transfer.view(), new SwitchoverRequest(to, null, null));
@@ -134,6 +129,16 @@ final class SwitchoverCommand extends CtlCommand {
                                 .formatted(name, current)
                         : Prompt.SWITCHOVER_LATER.text(ctl, name, Timestamps.iso(at), current));
         return transfer.run(switchover);
+    }
+
+    /// Returns a member or a site; null for any member.
+    private @Nullable String target(RoleTransfer transfer) {
+        // A site without candidates is left to the operation, because the leader may be there.
+        String chosen =
+                site != null && transfer.view().candidates(site).isEmpty()
+                        ? null
+                        : transfer.candidate(candidate, site, !force && !dryRun);
+        return chosen == null && site != null ? SwitchoverRequest.toSite(site).candidate() : chosen;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.model.internal.Sites;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -106,7 +107,12 @@ public final class Footer {
             lines.add("Switchover scheduled at: " + at.text());
             lines.add(aligned("from:") + " " + from);
             if (to != null) {
-                lines.add(aligned("to:") + " " + to);
+                lines.add(
+                        aligned("to:")
+                                + " "
+                                + (Sites.named(to.value()) instanceof String site
+                                        ? "site " + site
+                                        : to));
             }
         }
         return lines;

@@ -71,12 +71,7 @@ public record MemberTable(
         }
         Table full = new Table(columns, rows);
         List<String> dropped = new ArrayList<>();
-        if (groups.stream()
-                        .flatMap(g -> g.members().stream())
-                        .map(MemberStatus::site)
-                        .distinct()
-                        .count()
-                < 2) {
+        if (sites().size() < 2) {
             dropped.add("Site");
         }
         if (!citus) {
@@ -94,6 +89,15 @@ public record MemberTable(
             }
         }
         return full.without(dropped);
+    }
+
+    /// Returns the sites of the members. The empty string stands for those without one.
+    private List<String> sites() {
+        return groups.stream()
+                .flatMap(g -> g.members().stream())
+                .map(m -> Objects.toString(m.site(), ""))
+                .distinct()
+                .toList();
     }
 
     private List<Object> row(
@@ -169,8 +173,14 @@ public record MemberTable(
         return version == null ? at : at + " if version < " + version;
     }
 
-    /// The title in the top border.
+    /// The title in the top border. It names the site if all members are in the same one.
     public String header() {
+        List<String> sites = sites();
+        boolean oneSite = sites.size() == 1 && !sites.getFirst().isEmpty();
+        return (oneSite ? " Site: " + sites.getFirst() + "," : "") + clusterTitle();
+    }
+
+    private String clusterTitle() {
         if (citus && group == null) {
             return " Citus cluster: " + cluster + " ";
         }

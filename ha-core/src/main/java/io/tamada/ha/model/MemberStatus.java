@@ -118,6 +118,13 @@ public record MemberStatus(
                         || alarms().stream().anyMatch(a -> a.is(AlarmCode.DATA_DIVERGED)));
     }
 
+    /// Whether the leader of a primary cluster has not left recovery yet. Patroni then publishes
+    /// `promoted`, whereas Tamada publishes `replica` until PostgreSQL accepts writes.
+    public boolean isPromoting() {
+        return role.equals(MemberRole.PROMOTED.text())
+                || (software() != null && isRunning() && role.equals(MemberRole.REPLICA.text()));
+    }
+
     /// Returns the name and version of the member's agent; null for Patroni.
     public @Nullable String software() {
         return extra.software();

@@ -49,6 +49,7 @@ public final class ClusterJson {
         result.put("at", TimeFormats.isoOrAsWritten(at.text()));
         result.put("from", request.leader().value());
         if (request.site() != null) {
+            result.put("to", "site " + request.site());
             result.put("site", request.site());
         } else if (request.candidate() != null) {
             result.put("to", request.candidate().value());
@@ -65,7 +66,10 @@ public final class ClusterJson {
         result.put("role", role);
         result.put(
                 "state",
-                role.equals("leader") || streaming == null || streaming.isEmpty()
+                role.equals("leader")
+                                || role.equals("promoted")
+                                || streaming == null
+                                || streaming.isEmpty()
                         ? member.state()
                         : streaming);
         result.put("api_url", member.apiUrl());
@@ -103,7 +107,9 @@ public final class ClusterJson {
     private static String role(MemberStatus member, ClusterView view, ClusterSettings settings) {
         if (view.leader() instanceof LeaderKey.HeldBy(var holder, _, _)
                 && holder.equals(member.name())) {
-            return settings.isStandbyCluster() ? "standby_leader" : "leader";
+            return settings.isStandbyCluster()
+                    ? "standby_leader"
+                    : member.isPromoting() ? "promoted" : "leader";
         }
         if (settings.replication().isSynchronous() && view.sync().value().lists(member.name())) {
             return settings.replication().isQuorum() ? "quorum_standby" : "sync_standby";

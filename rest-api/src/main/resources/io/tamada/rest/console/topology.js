@@ -3,9 +3,9 @@
 import { bytes, seconds, SEVERITY_COLORS, when } from "./format.js";
 import { $, keepingFocus, make, say, show } from "./page.js";
 
-const isLeader = member => member.role === "leader" || member.role === "standby_leader";
+const isLeader = member => ["leader", "promoted", "standby_leader"].includes(member.role);
 
-const ROLES = { leader: "Leader", standby_leader: "Standby leader", sync_standby: "Sync standby",
+const ROLES = { leader: "Leader", promoted: "Promoted", standby_leader: "Standby leader", sync_standby: "Sync standby",
   quorum_standby: "Quorum standby", replica: "Replica" };
 
 // The leader first, then each replica after its upstream member.

@@ -31,6 +31,7 @@ import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.WalSender;
+import io.tamada.ha.model.internal.Sites;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.Statuses;
 import java.time.Duration;
@@ -285,6 +286,34 @@ class DocumentsTest {
                                 PG1,
                                 new FailoverRequest.Schedule("2050-01-01 12:00+02", null)))
                 .build();
+    }
+
+    @Test
+    void clusterShowsALeaderInRecoveryAsPromotedAndTheSiteOfASwitchover() {
+        ClusterView view =
+                ClusterView.builder()
+                        .leader(PG0)
+                        .member(
+                                MemberStatus.builder(PG0)
+                                        .role(MemberRole.PROMOTED)
+                                        .state("running")
+                                        .replicationState("streaming")
+                                        .build())
+                        .failover(
+                                new FailoverRequest.Switchover(
+                                        PG0,
+                                        Sites.anyIn("west"),
+                                        new FailoverRequest.Schedule("2050-01-01 12:00+02", null)))
+                        .build();
+        ClusterSettings standby =
+                ClusterSettings.of(
+                        ConfigDocument.of(Map.of("standby_cluster", Map.of("host", "a"))));
+
+        assertThat(Json.spaced(ClusterJson.of("batman", view, ClusterSettings.DEFAULT)))
+                .contains(
+                        "\"role\": \"promoted\", \"state\": \"running\"", "\"to\": \"site west\"");
+        assertThat(Json.spaced(ClusterJson.of("batman", view, standby)))
+                .contains("\"role\": \"standby_leader\"");
     }
 
     @Test
