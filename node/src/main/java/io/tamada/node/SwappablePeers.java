@@ -76,6 +76,11 @@ final class SwappablePeers implements PeerClient, MemberRelay {
     }
 
     @Override
+    public void wake(Collection<Peer> peers) {
+        client.wake(peers);
+    }
+
+    @Override
     public synchronized void expectCluster(String scope, ClusterView view) {
         expectation = next -> next.expectCluster(scope, view);
         expectation.accept(client);

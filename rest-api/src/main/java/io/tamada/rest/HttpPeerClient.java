@@ -61,6 +61,8 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     /// Shorter than the 30 s after which the client and the REST server close an idle connection.
     private static final Duration WARM_INTERVAL = Duration.ofSeconds(15);
 
+    private static final Duration WAKE_TIMEOUT = Duration.ofSeconds(2);
+
     /// The responses that decide something, and do not say whose they are.
     private static final Set<String> ANONYMOUS = Set.of("/failsafe", "/liveness");
 
@@ -201,6 +203,29 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         threads.execute(() -> {
             try {
                 var _ = clocks(all, "/liveness", Deadline.after(time, WARM_INTERVAL));
+            } catch (InterruptedException e) {
+                // The client was closed.
+            }
+        });
+    }
+
+    @Override
+    public void wake(Collection<Peer> peers) {
+        if (peers.isEmpty() || threads.isShutdown()) {
+            return;
+        }
+        List<Peer> all = List.copyOf(peers);
+        threads.execute(() -> {
+            try {
+                var _ =
+                        all(
+                                all,
+                                Deadline.after(time, WAKE_TIMEOUT),
+                                peer ->
+                                        builder(peer.apiUrl(), "/wakeup")
+                                                .POST(HttpRequest.BodyPublishers.noBody()),
+                                _ -> true,
+                                _ -> false);
             } catch (InterruptedException e) {
                 // The client was closed.
             }

@@ -169,6 +169,7 @@ public final class RestServer implements AutoCloseable {
         } else {
             former.use(next, request -> answer(request, nextAuthorization));
         }
+        admission.use(next.limits().bodyBytesMax());
         authorization = nextAuthorization;
         tlsOptional = transition.tlsOptional();
         tls = nextTls;

@@ -7,7 +7,9 @@ import io.tamada.ha.settings.Key;
 import io.tamada.rest.http.CipherSuites;
 import io.tamada.rest.internal.ProductVersion;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -106,9 +108,24 @@ public record RestSettings(
     /// Limits on requests.
     ///
     /// @param bodyBytesMax the maximum size of a request body
-    /// @param transferSecondsMax the maximum time to receive a request or to send a response
-    public record Limits(int bodyBytesMax, int transferSecondsMax) {
-        public static final Limits DEFAULT = new Limits(1 << 20, 10);
+    /// @param handshakeTimeout how long the server waits for a client during the TLS handshake
+    /// @param requestTimeout how long a client may send nothing, or read nothing
+    public record Limits(int bodyBytesMax, Duration handshakeTimeout, Duration requestTimeout) {
+        public static final Limits DEFAULT = of(ConfigDocument.EMPTY);
+
+        private static Limits of(ConfigDocument section) {
+            return new Limits(
+                    (int) number(section, AgentKeys.RESTAPI_MAX_REQUEST_BODY_SIZE),
+                    Duration.ofSeconds(number(section, AgentKeys.RESTAPI_HANDSHAKE_TIMEOUT)),
+                    Duration.ofSeconds(number(section, AgentKeys.RESTAPI_REQUEST_TIMEOUT)));
+        }
+
+        /// Returns the time in which a request must be received, or a response sent. It stops a
+        /// client that is slow but never silent.
+        public Duration transferTimeout() {
+            return Collections.max(
+                    List.of(Duration.ofSeconds(10), handshakeTimeout, requestTimeout));
+        }
     }
 
     /// Returns settings for plain HTTP on this address. Only the members' hosts may change state.
@@ -170,7 +187,7 @@ public record RestSettings(
                 headers(section, tls != null),
                 tokens(section),
                 (int) number(section, AgentKeys.RESTAPI_REQUEST_QUEUE_SIZE),
-                Limits.DEFAULT,
+                Limits.of(section),
                 origins(section));
     }
 

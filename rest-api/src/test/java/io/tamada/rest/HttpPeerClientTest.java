@@ -15,6 +15,7 @@ import io.tamada.ha.port.PeerClient.Consent;
 import io.tamada.ha.port.PeerClient.FailsafePing;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -220,6 +221,13 @@ class HttpPeerClientTest {
                         .isEqualTo("GET /liveness");
             }
         }
+    }
+
+    @Test
+    void aWakeupStartsACycleOfThePeer() {
+        client.wake(List.of(new Peer(PG0, url(server.address().getPort()))));
+
+        Eventually.await("the peer is woken", () -> !node.wakes.isEmpty());
     }
 
     @Test

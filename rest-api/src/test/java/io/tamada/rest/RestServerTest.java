@@ -904,21 +904,7 @@ class RestServerTest {
     @Test
     @Tag("slow")
     void halfARequestIsGivenUpAndHindersNobody() throws IOException {
-        RestSettings slow = settings(Map.of());
-        RestSettings impatient =
-                new RestSettings(
-                        slow.listen(),
-                        slow.connectAddress(),
-                        null,
-                        null,
-                        List.of(),
-                        false,
-                        false,
-                        Map.of(),
-                        slow.serverTokens(),
-                        slow.backlog(),
-                        new RestSettings.Limits(1024, 5),
-                        Set.of());
+        RestSettings impatient = settings(Map.of("request_timeout", 1));
         try (RestServer other = RestServer.start(impatient, node, () -> {});
                 Socket head = RawHttp.connect(other.address());
                 Socket body = RawHttp.connect(other.address())) {
@@ -931,6 +917,37 @@ class RestServerTest {
             assertThat(head.getInputStream().read()).isEqualTo(-1);
             assertThat(body.getInputStream().readAllBytes()).isEmpty();
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aClientThatSendsNothingIsDisconnectedAfterTheRequestTimeout() throws IOException {
+        server.reload(settings(Map.of("request_timeout", 1)));
+        // The socket gives up before the timeout of an idle connection.
+        try (Socket silent = RawHttp.connect(server.address())) {
+            assertThat(silent.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void aReloadChangesTheMaximumSizeOfABodyExceptForFailsafeRequests() throws IOException {
+        String body = "{\"name\": \"pg1\"}" + " ".repeat(1024);
+        assertThat(RawHttp.send(address, "POST", "/wakeup", body).status()).isEqualTo(200);
+
+        server.reload(settings(Map.of("max_request_body_size", 1024)));
+
+        assertThat(RawHttp.send(address, "POST", "/wakeup", body))
+                .returns(413, Answer::status)
+                .returns("The request body exceeds 1024 bytes", answer -> answer.body().strip());
+        assertThat(RawHttp.send(address, "POST", "/failsafe", body).status()).isNotEqualTo(413);
+    }
+
+    @Test
+    void wakeupStartsACycle() throws IOException {
+        assertThat(RawHttp.send(address, "POST", "/wakeup", ""))
+                .returns(200, Answer::status)
+                .returns("OK", answer -> answer.body().strip());
+        assertThat(node.wakes).hasSize(1);
     }
 
     @Test

@@ -343,7 +343,7 @@ class TlsTest {
                         Map.of(),
                         usual.serverTokens(),
                         usual.backlog(),
-                        new RestSettings.Limits(1024, 5),
+                        new RestSettings.Limits(1024, Duration.ofSeconds(5), Duration.ofHours(1)),
                         Set.of());
         try (RestServer server = RestServer.start(impatient, node, () -> {});
                 Socket silent = RawHttp.connect(server.address())) {

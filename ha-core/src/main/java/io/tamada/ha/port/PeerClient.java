@@ -56,6 +56,9 @@ public interface PeerClient extends AutoCloseable {
     /// Called in every HA cycle and returns immediately.
     default void keepWarm(Collection<Peer> peers) {}
 
+    /// Asks these peers to start an HA cycle. Returns immediately; a failure is ignored.
+    default void wake(Collection<Peer> peers) {}
+
     /// The request that a primary sends to the other members while the DCS is unreachable.
     ///
     /// @param lasts how long the primary relies on the consent; null for one ttl

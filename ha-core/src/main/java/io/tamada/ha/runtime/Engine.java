@@ -240,7 +240,7 @@ public final class Engine {
         }
         tasks.cancel();
         tasks.cancelStep();
-        requests.refuseAll("the agent is shutting down");
+        requests.refuseAll();
         close(statusPublisher.roles()::agentEnds);
         awaitTask();
         close(context.watchdog()::close);
@@ -309,6 +309,7 @@ public final class Engine {
 
     public void leave() {
         leaving = true;
+        requests.refuseNew();
         observer.leave();
         context.mailbox().post(WakeReason.SHUTDOWN);
     }

@@ -110,6 +110,8 @@ final class HaLoop {
                 tasks.forget(ended);
                 requests.ended(ended.task(), ended.result());
                 statusPublisher.taskEnded(ended);
+                context.peers()
+                        .wake(PatroniWakeup.after(ended, seen.viewOrEmpty(), context.name()));
             }
             tasks.forgetStep(seen.upgrade().step());
             log.decided(seen, step);

@@ -19,6 +19,8 @@ final class Requests {
 
     private static final int MOST = 16;
     private static final Duration CHECKS_MAX = Duration.ofSeconds(5);
+    private static final OperatorRequest.Outcome STOPPING =
+            refused(OperatorRequest.Reason.STOPPING, "the agent is shutting down");
 
     private record Waiting(
             PendingRequest pending,
@@ -28,12 +30,12 @@ final class Requests {
     private final Map<Long, Waiting> waiting = new LinkedHashMap<>();
     private @Nullable Waiting underway;
     private long lastId;
-    private OperatorRequest.@Nullable Outcome ended;
+    private boolean closed;
 
     synchronized CompletionStage<OperatorRequest.Outcome> add(
             OperatorRequest request, Consumer<OperatorRequest.Outcome> taskEnded) {
-        if (ended != null) {
-            return CompletableFuture.completedFuture(ended);
+        if (closed) {
+            return CompletableFuture.completedFuture(STOPPING);
         }
         if (waiting.size() >= MOST) {
             String text = "too many requests are pending; try again later";
@@ -92,14 +94,18 @@ final class Requests {
         }
     }
 
+    /// Refuses future requests, because the agent is shutting down. That can take long.
+    synchronized void refuseNew() {
+        closed = true;
+    }
+
     /// Refuses all pending and future requests.
-    synchronized void refuseAll(String why) {
-        OperatorRequest.Outcome stopping = refused(OperatorRequest.Reason.STOPPING, why);
-        ended = stopping;
-        waiting.values().forEach(w -> w.answer().complete(stopping));
+    synchronized void refuseAll() {
+        refuseNew();
+        waiting.values().forEach(w -> w.answer().complete(STOPPING));
         waiting.clear();
         if (underway != null) {
-            underway.answer().complete(stopping);
+            underway.answer().complete(STOPPING);
             underway = null;
         }
     }

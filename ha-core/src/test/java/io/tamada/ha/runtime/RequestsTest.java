@@ -16,6 +16,20 @@ import org.junit.jupiter.api.Test;
 class RequestsTest {
 
     @Test
+    void aRequestDuringTheShutdownIsRefusedAtOnce() {
+        Requests requests = new Requests();
+        requests.refuseNew();
+
+        assertThat(
+                        requests.add(new OperatorRequest.CancelScheduledRestart(), _ -> {})
+                                .toCompletableFuture())
+                .isCompletedWithValue(
+                        new Outcome.Refused(
+                                OperatorRequest.Reason.STOPPING, "the agent is shutting down"));
+        assertThat(requests.pending()).isEmpty();
+    }
+
+    @Test
     void aReinitializeIsAnsweredEarlyAndGetsOnlyTheEndOfItsOwnTask() {
         Requests requests = new Requests();
         PostgresTask clone = new PostgresTask.Reinitialize(Upstream.none(), false);

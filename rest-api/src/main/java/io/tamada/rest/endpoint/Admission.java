@@ -1,5 +1,6 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.rest.RestSettings;
 import io.tamada.rest.auth.Authorization.Guard;
 import io.tamada.rest.http.MemoryPool;
 import io.tamada.rest.http.Request;
@@ -28,7 +29,7 @@ public final class Admission {
     private static final Set<String> UNCOUNTED = Set.of("patroni", "liveness", "readiness");
     private static final Set<String> FROM_PEERS = Set.of("pooler", "citus", "mpp");
 
-    private final int bytesMax;
+    private volatile int bytesMax;
     private final MemoryPool bodies = new MemoryPool(BODIES_BYTES);
     private final Semaphore reads = new Semaphore(READS_MAX);
     private final Semaphore commands = new Semaphore(COMMANDS_MAX);
@@ -37,6 +38,11 @@ public final class Admission {
     /// @param bytesMax the maximum size of one body
     public Admission(int bytesMax) {
         this.bytesMax = bytesMax;
+    }
+
+    /// Applies another maximum size to subsequent requests.
+    public void use(int nextBytesMax) {
+        bytesMax = nextBytesMax;
     }
 
     /// Passes an authorized request to its endpoint, if there is room. A command is counted only
@@ -48,16 +54,24 @@ public final class Admission {
                     ? route.endpoint().answer(request)
                     : counted(reads, route, request);
         }
+        // A low limit must not refuse the request on which a primary depends during a DCS outage.
+        int limit =
+                route.guard() == Guard.FAILSAFE
+                        ? Math.max(bytesMax, RestSettings.Limits.DEFAULT.bodyBytesMax())
+                        : bytesMax;
         try (MemoryPool.Share share = bodies.share()) {
             Request.Read body =
                     request.body()
                             .read(
-                                    bytesMax,
+                                    limit,
                                     size ->
                                             size <= SMALL_UPLOAD
                                                     || share.growTo(Bodies.cost(size)));
             if (body instanceof Request.Read.NoRoom) {
                 return Response.busy();
+            }
+            if (body instanceof Request.Read.TooLong) {
+                return Response.text(413, "The request body exceeds " + limit + " bytes");
             }
             if (route.guard() == Guard.FAILSAFE) {
                 return route.endpoint().answer(request.with(body));

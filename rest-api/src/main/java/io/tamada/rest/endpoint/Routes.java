@@ -1,6 +1,7 @@
 package io.tamada.rest.endpoint;
 
 import io.tamada.ha.HaNode;
+import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.auth.Authorization.Guard;
@@ -110,6 +111,7 @@ public final class Routes implements AutoCloseable {
         change("POST", "/" + RemoveMemberEndpoint.PATH, RemoveMemberEndpoint.operation(), removal);
         upgrade(new UpgradeEndpoint(program, bytesMax));
         peers(new FailsafeEndpoint(node, bytesMax), program, bytesMax);
+        wakeup(node);
         otherMembers(node, operator, removal, program, bytesMax);
         // A result has the protection of its command.
         add(
@@ -345,7 +347,8 @@ public final class Routes implements AutoCloseable {
                 "/restart",
                 Operation.of("Cancels a scheduled restart.")
                         .answers(200, "Cancelled.")
-                        .answers(404, "No restart is scheduled."),
+                        .answers(404, "No restart is scheduled.")
+                        .answers(503, "This member is shutting down."),
                 operator::cancelRestart);
         change(
                 "POST",
@@ -369,6 +372,19 @@ public final class Routes implements AutoCloseable {
                 Operation.of("Has no effect. Accepted for Patroni compatibility.")
                         .answers(202, "Accepted."),
                 _ -> Response.text(202, "shutdown scheduled"));
+    }
+
+    private void wakeup(HaNode node) {
+        change(
+                "POST",
+                "/wakeup",
+                Operation.of(
+                                "Starts an HA cycle at once. Sent by a new leader that runs Patroni 5.")
+                        .answers(200, "`OK`."),
+                _ -> {
+                    node.wake(WakeReason.REQUEST);
+                    return Response.text(200, "OK");
+                });
     }
 
     private void upgrade(UpgradeEndpoint upgrade) {

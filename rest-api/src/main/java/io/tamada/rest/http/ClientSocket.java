@@ -16,6 +16,7 @@ import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -173,6 +174,11 @@ final class ClientSocket extends Socket {
     @Override
     public void setSoTimeout(int millis) {
         timeoutMillis = millis;
+    }
+
+    /// Sets how long a read or a write waits for the client.
+    void setTimeout(Duration timeout) {
+        timeoutMillis = (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
     }
 
     @Override

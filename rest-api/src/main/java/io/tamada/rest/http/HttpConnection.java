@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
@@ -61,6 +62,9 @@ final class HttpConnection implements Runnable {
 
     private boolean certified;
 
+    /// Whether the client has sent anything. Used only by the selecting thread.
+    private boolean begun;
+
     HttpConnection(HttpTransport listener, TransferGuard guard, Workers workers, ClientSocket tcp) {
         this.listener = listener;
         this.guard = guard;
@@ -74,6 +78,16 @@ final class HttpConnection implements Runnable {
     /// Lower for a connection that has been idle for longer; highest during a request.
     long idleSince() {
         return idleSince.get();
+    }
+
+    /// Returns how long the connection may be idle. Only the selecting thread may call this.
+    Duration idleMax() {
+        return begun ? HttpTransport.IDLE_MAX : firstTimeout();
+    }
+
+    private Duration firstTimeout() {
+        RestSettings.Limits limits = listener.settings().limits();
+        return listener.tls() == null ? limits.requestTimeout() : limits.handshakeTimeout();
     }
 
     /// Closes the connection unless a request is in progress. May be called from any thread.
@@ -109,6 +123,7 @@ final class HttpConnection implements Runnable {
     /// The connection has not been idle for long any more, although it may have to wait for a
     /// thread.
     private void requestArrived() {
+        begun = true;
         idleSince.updateAndGet(since -> since == CLOSED ? CLOSED : listener.uptimeNanos());
         workers.execute(this);
     }
@@ -145,8 +160,10 @@ final class HttpConnection implements Runnable {
     /// @return whether another request may follow
     private boolean serve() throws IOException {
         if (input == null) {
+            tcp.setTimeout(firstTimeout());
             input = open();
         }
+        tcp.setTimeout(listener.settings().limits().requestTimeout());
         HttpInput in = input;
         return in != null
                 && in.await()

@@ -84,6 +84,9 @@ public final class HttpTransport implements AutoCloseable {
     /// Used only by the selecting thread.
     private boolean acceptFails;
 
+    /// The uptime of the next search for expired connections. Used only by the selecting thread.
+    private long sweepAt;
+
     private volatile Function<Request, Response> answers;
     private volatile RestSettings settings;
     private volatile boolean closing;
@@ -121,7 +124,7 @@ public final class HttpTransport implements AutoCloseable {
             throw e;
         }
         address = new InetSocketAddress(wanted.getAddress(), server.socket().getLocalPort());
-        guard = new TransferGuard(Duration.ofSeconds(settings.limits().transferSecondsMax()));
+        guard = new TransferGuard(() -> this.settings.limits().transferTimeout());
         server.register(selector, SelectionKey.OP_ACCEPT);
         Thread selecting = PlatformThreads.factory("rest-listener").newThread(this::select);
         // A server keeps the JVM alive until it is closed.
@@ -146,7 +149,6 @@ public final class HttpTransport implements AutoCloseable {
     }
 
     private void select() {
-        long sweepAt = 0;
         while (selector.isOpen()) {
             try {
                 if (uptimeNanos() >= sweepAt) {
@@ -203,6 +205,7 @@ public final class HttpTransport implements AutoCloseable {
             ClientSocket socket = ClientSocket.of(channel, selector, workers::blocks);
             HttpConnection connection = new HttpConnection(this, guard, workers, socket);
             connections.add(connection);
+            sweepAt = Math.min(sweepAt, uptimeNanos() + connection.idleMax().toNanos());
             connection.awaitRequest();
         } catch (IOException | ClosedSelectorException e) {
             LOG.log(Level.DEBUG, "a new connection ended: {0}", e);
@@ -215,16 +218,17 @@ public final class HttpTransport implements AutoCloseable {
     /// @return the uptime at which the next one may have been
     private long closeExpired() {
         long now = uptimeNanos();
-        long oldest = now;
+        long next = now + IDLE_MAX.toNanos();
         for (HttpConnection each : connections) {
             long since = each.idleSince();
-            if (since > now - IDLE_MAX.toNanos()) {
-                oldest = Math.min(oldest, since);
+            long limit = each.idleMax().toNanos();
+            if (since > now - limit) {
+                next = Math.min(next, Math.min(since, now) + limit);
             } else {
                 boolean _ = each.closeIfIdle();
             }
         }
-        return Math.max(oldest + IDLE_MAX.toNanos(), now + SWEEP_MIN.toNanos());
+        return Math.max(next, now + SWEEP_MIN.toNanos());
     }
 
     private boolean closeLongestIdle() {

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /// Aborts slow transfers: a TLS handshake, a slowly sent request, or a response that the client
 /// does not read. Each transfer holds about 50 kB of buffers, so their number is limited, and the
@@ -33,7 +34,7 @@ public final class TransferGuard implements AutoCloseable {
     private final Set<Transfer> running = ConcurrentHashMap.newKeySet();
     private final AtomicLong arrived = new AtomicLong();
     private final AtomicInteger underWay = new AtomicInteger();
-    private final long limitTicks;
+    private final Supplier<Duration> limit;
     private final Thread watcher;
     private volatile boolean closed;
 
@@ -44,8 +45,8 @@ public final class TransferGuard implements AutoCloseable {
     /// cheap to read.
     private volatile long ticks = FIRED + 1;
 
-    TransferGuard(Duration limit) {
-        this.limitTicks = limit.dividedBy(TICK) + 1;
+    TransferGuard(Supplier<Duration> limit) {
+        this.limit = limit;
         this.watcher = PlatformThreads.factory("rest-transfer-guard").newThread(this::watch);
         watcher.start();
     }
@@ -68,7 +69,7 @@ public final class TransferGuard implements AutoCloseable {
         }
         CURRENT.set(transfer);
         try {
-            transfer.begin(ticks + limitTicks);
+            transfer.begin(deadline());
             if (underWay.get() > AT_ONCE_MAX) {
                 makeRoom();
             }
@@ -103,8 +104,12 @@ public final class TransferGuard implements AutoCloseable {
     void begin() {
         Transfer transfer = CURRENT.get();
         if (transfer != null) {
-            transfer.begin(ticks + limitTicks);
+            transfer.begin(deadline());
         }
+    }
+
+    private long deadline() {
+        return ticks + limit.get().toMillis() / TICK.toMillis() + 1;
     }
 
     private void watch() {
