@@ -177,7 +177,7 @@ public final class Routes implements AutoCloseable {
         read(
                 "/cluster",
                 Operation.of(
-                                "Returns the cluster members, with every change that the DCS has reported to this member.")
+                                "Returns the cluster members, with every change that the DCS has reported to this member. A leader that has not left recovery yet has the role `promoted`.")
                         .answers(
                                 200,
                                 "The cluster state. The `Tamada-Store-Age` header gives its age in seconds.")

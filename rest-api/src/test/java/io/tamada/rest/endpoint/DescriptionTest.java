@@ -76,10 +76,11 @@ class DescriptionTest {
             | Limit | Value |
             |---|---|
             | Request line and headers | 16 kB, 100 headers, 100 parameters |
-            | Request body | 1 MB, 10,000 JSON values |
+            | Request body | `restapi.max_request_body_size` (1 MB; a failsafe request may always have that much), 10,000 JSON values |
             | Dynamic configuration | 500 kB, 10,000 JSON values, also for `edit-config` and `bootstrap.dcs`. A larger one can be changed but cannot grow. A pause is always accepted. Kubernetes stores only 256 kB |
-            | Time to send a request or read a response | 10 s |
-            | Idle connection timeout | 30 s |
+            | Wait for a client that sends or reads nothing | `restapi.request_timeout` (5 s); in the TLS handshake, `restapi.handshake_timeout` (10 s) |
+            | Time to send a request or read a response | 10 s, or the longer of these two timeouts |
+            | Idle time between two requests | 30 s |
             | Connections | 2048, or fewer if the open file limit is low. At the limit, a new connection replaces the one idle for longest |
             | Requests being received or responses being sent | 256. At the limit, the oldest connection is closed |
             | Threads | 768. An idle connection has none, and a request that does not block shares eight with the others |
