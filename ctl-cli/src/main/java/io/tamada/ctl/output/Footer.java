@@ -107,12 +107,8 @@ public final class Footer {
             lines.add("Switchover scheduled at: " + at.text());
             lines.add(aligned("from:") + " " + from);
             if (to != null) {
-                lines.add(
-                        aligned("to:")
-                                + " "
-                                + (Sites.named(to.value()) instanceof String site
-                                        ? "site " + site
-                                        : to));
+                String site = Sites.named(to.value());
+                lines.add(aligned("to:") + " " + (site == null ? to : "site " + site));
             }
         }
         return lines;

@@ -10,6 +10,7 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Selects the members that get `POST /wakeup` after a promotion.
 ///
@@ -27,9 +28,11 @@ final class PatroniWakeup {
             return List.of();
         }
         return Candidates.members(me, view).values().stream()
-                .filter(peer ->
-                        view.member(peer.name()) instanceof MemberStatus member
-                                && SUPPORTED.matcher(String.valueOf(member.version())).matches())
+                .filter(peer -> runsPatroni5(view.member(peer.name())))
                 .toList();
+    }
+
+    private static boolean runsPatroni5(@Nullable MemberStatus member) {
+        return member != null && SUPPORTED.matcher(String.valueOf(member.version())).matches();
     }
 }

@@ -6,10 +6,10 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.model.internal.Sites;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
@@ -95,9 +95,7 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         SiteOrder sites = SiteOrder.of(d);
         Set<MemberName> rest = new TreeSet<>(key.standbys());
         if (!rest.removeIf(
-                name ->
-                        view.member(name) instanceof MemberStatus member
-                                && !sites.allows(member.site()))) {
+                name -> view.member(name) != null && !sites.allows(Sites.of(view, name)))) {
             return key;
         }
         return SyncState.of(d.me(), key.isLeader(d.me()) && key.quorum() == 0 ? rest : Set.of(), 0);
