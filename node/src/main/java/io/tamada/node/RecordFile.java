@@ -14,6 +14,8 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.format.BackupLabel;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.ServerRecord;
 import java.io.IOException;
@@ -28,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps the [ClusterRecord] in the data directory, on a thread of its own.
 ///
-/// The file names its member. A clone, a rewind or a backup brings that of another member, and a
-/// copy that runs under another scope or name was made on purpose: both ignore it.
+/// The file names its member. It is ignored under another scope or name, as after a clone or a
+/// rewind, and in a backup that a user has restored.
 final class RecordFile implements RecordStorage, AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(RecordFile.class.getName());
@@ -62,7 +64,7 @@ final class RecordFile implements RecordStorage, AutoCloseable {
         try {
             Map<String, @Nullable Object> all = Json.parseObject(Input.text(file));
             boolean own = scope.equals(all.get("scope")) && name.value().equals(all.get("name"));
-            return own && !unfinished
+            return own && !unfinished && !BackupLabel.isRestoredByUser(new DataDirectory(dataDir))
                     ? RecordDocument.parse(all.get(RecordDocument.FIELD))
                     : ClusterRecord.NONE;
         } catch (NoSuchFileException _) {

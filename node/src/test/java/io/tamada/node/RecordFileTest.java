@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,31 @@ class RecordFileTest {
         assertThat(read(RECORD, "copy", "a", false)).isEqualTo(ClusterRecord.NONE);
         assertThat(read(RECORD, "demo", "b", false)).isEqualTo(ClusterRecord.NONE);
         assertThat(read(RECORD, "demo", "a", true)).isEqualTo(ClusterRecord.NONE);
+    }
+
+    @Test
+    void aRestoredBackupHasNoneButTheAgentsOwnCloneOrRewindKeepsIt() throws IOException {
+        Path label = data.resolve("backup_label");
+        Files.writeString(label, "BACKUP METHOD: pg_rewind\n");
+        assertThat(read(RECORD, "demo", "a", false)).isNotEqualTo(ClusterRecord.NONE);
+
+        Files.writeString(label, "BACKUP METHOD: streamed\n");
+        assertThat(read(RECORD, "demo", "a", false)).isEqualTo(ClusterRecord.NONE);
+
+        Files.createFile(data.resolve("tamada.copied"));
+        assertThat(read(RECORD, "demo", "a", false)).isNotEqualTo(ClusterRecord.NONE);
+    }
+
+    @Test
+    void namesWithoutAddressesSurviveARestart() throws IOException {
+        MemberName b = MemberName.of("b");
+        ClusterRecord moved = read(RECORD, "demo", "a", false).at(b, "http://new:8008/patroni");
+
+        String stored = Json.compact(RecordDocument.of(moved));
+
+        assertThat(stored).contains("\"members\":{},");
+        assertThat(read(stored, "demo", "a", false).members())
+                .containsExactly(Map.entry(b, ClusterRecord.Address.UNKNOWN));
     }
 
     @Test

@@ -57,7 +57,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     }
 
     /// Returns what an election needs. A document without a WAL position means that the member's
-    /// PostgreSQL did not respond, and the member is treated as unreachable.
+    /// PostgreSQL did not respond. Its section `patroni` shows that it comes from an agent.
     public PeerAnswer answer() {
         if (problem != null) {
             return new PeerAnswer.Silent(problem);
@@ -66,7 +66,8 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
         if (!(wal instanceof Map<?, ?> positions)) {
             return new PeerAnswer.Silent(
                     "responded without a WAL position, state: " + state(),
-                    has(MemberRole.UNINITIALIZED));
+                    has(MemberRole.UNINITIALIZED),
+                    !section("patroni").isEmpty());
         }
         long location = number(positions.get("location"));
         boolean primary = location > 0 || has(MemberRole.PRIMARY);

@@ -6,6 +6,7 @@ import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.model.internal.KeyVersions;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +21,21 @@ public final class RecordDocument {
     /// The field that has the record, and the query parameter that requests it in a status.
     public static final String FIELD = "record";
 
+    /// The members that are known only by name. Release 0.7.0 needs an address for each of
+    /// `members`.
+    private static final String WITHOUT_ADDRESS = "members_without_address";
+
     private RecordDocument() {}
 
     public static Map<String, @Nullable Object> of(ClusterRecord record) {
         Map<String, Object> members = new LinkedHashMap<>();
+        List<String> names = new ArrayList<>();
         record.members()
                 .forEach((name, address) -> {
+                    if (address.apiUrl() == null) {
+                        names.add(name.value());
+                        return;
+                    }
                     Map<String, @Nullable Object> urls = new LinkedHashMap<>();
                     urls.put("api_url", address.apiUrl());
                     urls.put("conn_url", address.connUrl());
@@ -36,6 +46,9 @@ public final class RecordDocument {
         Map<String, @Nullable Object> all = new LinkedHashMap<>();
         all.put("system_identifier", systemId == null ? null : systemId.value());
         all.put("members", members);
+        if (!names.isEmpty()) {
+            all.put(WITHOUT_ADDRESS, names);
+        }
         all.put("leader", Objects.toString(record.leader(), null));
         all.put("timeline", record.progress().timeline());
         all.put("optime", record.progress().optime().value());
@@ -62,6 +75,11 @@ public final class RecordDocument {
 
     private static ClusterRecord record(Map<?, ?> all) {
         Map<MemberName, ClusterRecord.Address> members = new TreeMap<>();
+        if (all.containsKey(WITHOUT_ADDRESS)) {
+            for (String name : texts(all.get(WITHOUT_ADDRESS))) {
+                members.put(MemberName.of(name), ClusterRecord.Address.UNKNOWN);
+            }
+        }
         Map<?, ?> listed = as(Map.class, all.get("members"));
         listed.forEach((name, value) -> {
             Map<?, ?> urls = as(Map.class, value);

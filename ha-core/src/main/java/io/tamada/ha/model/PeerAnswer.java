@@ -43,7 +43,12 @@ public sealed interface PeerAnswer {
     /// The peer reported no WAL position.
     ///
     /// @param withoutData whether its agent responded that it has no data
-    record Silent(String reason, boolean withoutData) implements PeerAnswer {
+    /// @param responded whether its agent responded
+    record Silent(String reason, boolean withoutData, boolean responded) implements PeerAnswer {
+
+        public Silent(String reason, boolean withoutData) {
+            this(reason, withoutData, withoutData);
+        }
 
         public Silent(String reason) {
             this(reason, false);

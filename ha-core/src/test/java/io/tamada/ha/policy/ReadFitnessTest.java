@@ -13,6 +13,7 @@ import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.WalSender;
+import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.policy.questions.standby.ReadFitness;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.policy.state.Supply;
@@ -144,6 +145,14 @@ class ReadFitnessTest {
                 given().down(ControlData.State.IN_PRODUCTION).remember(m -> m.lastHealthy = null);
         assertThat(serves(demoted(rebooted))).isFalse();
         assertThat(serves(rebooted.tag("nofailover", true).storeReturns())).isTrue();
+    }
+
+    @Test
+    void the_only_member_serves_reads_when_it_restarts_without_the_dcs() {
+        Given only = given().without("b").without("c").leader("a");
+        only.down(ControlData.State.IN_PRODUCTION).started(ClusterRecord.of(only.view));
+
+        assertThat(serves(demoted(only))).isTrue();
     }
 
     @Test

@@ -48,9 +48,17 @@ class RecordRulesTest {
                 .upstream();
     }
 
+    /// Its `primary_conninfo` names `b`, which accepts connections.
+    private static Given withUpstream(Given standby) {
+        standby.lastUpstream = B;
+        standby.upstreamInService = true;
+        return standby;
+    }
+
     /// It has been started, and streams from `b`, which leads in another DCS.
     private static Given streaming(Given standby) {
-        assertThat(startsFrom(standby.peer("b", primaryAt(1000)))).isEqualTo(B);
+        assertThat(startsFrom(withUpstream(standby).peer("b", primaryAt(1000)))).isEqualTo(B);
+        standby.upstreamInService = false;
         return standby.postgres(Given.streaming(1, 1000, B));
     }
 
@@ -66,7 +74,7 @@ class RecordRulesTest {
     @Test
     void it_streams_from_a_leader_in_another_dcs_for_as_long_as_that_runs() {
         Given standby = streaming(stopped()).later(Duration.ofHours(1));
-        standby.turn().goes(Rule.ASK_RECORDS, Rule.ASK_MEMBERS, Rule.LEADER_IN_OTHER_DCS);
+        standby.turn().holds(Rule.LEADER_IN_OTHER_DCS);
         standby.silent("b").turn().holds(Rule.LEADER_IN_OTHER_DCS);
     }
 
@@ -147,7 +155,7 @@ class RecordRulesTest {
     @Test
     void a_standby_that_was_started_without_the_dcs_connects_again() {
         Turn turn =
-                detached(stopped())
+                detached(withUpstream(stopped()))
                         .peer("b", primaryAt(1000))
                         .remember(m -> m.startedWithoutStore = true)
                         .turn();
@@ -157,7 +165,7 @@ class RecordRulesTest {
 
     @Test
     void diverged_data_does_not_connect() {
-        Given standby = stopped().peer("b", primaryAt(1000));
+        Given standby = withUpstream(stopped()).peer("b", primaryAt(1000));
         assertThat(startsFrom(standby.compared(new Divergence.Diverged("forked"))))
                 .isEqualTo(Upstream.none());
     }
@@ -193,6 +201,7 @@ class RecordRulesTest {
     @Test
     void without_a_record_it_is_held_back_until_its_upstream_has_been_gone_for_one_ttl() {
         Given standby = streaming(withoutRecord(true));
+        standby.upstreamInService = true;
         standby.later(Duration.ofHours(1)).turn().holds(Rule.LEADER_IN_OTHER_DCS);
         standby.upstreamInService = false;
         detached(standby).silent("b").turn().passes(Rule.CLAIM_CLUSTER);
@@ -238,17 +247,49 @@ class RecordRulesTest {
     }
 
     @Test
-    void a_recorded_leader_that_responds_is_preferred_to_an_earlier_upstream() {
+    void a_standby_never_connects_to_a_leader_that_only_its_record_names() {
         Given standby = stopped().peer("b", primaryAt(1000));
-        standby.lastUpstream = Given.upstreamOf("c");
-        assertThat(startsFrom(standby)).isEqualTo(B);
+        assertThat(startsFrom(standby)).isEqualTo(Upstream.none());
+        detached(standby).turn().never(Rule.FOLLOW).holds(Rule.LEADER_IN_OTHER_DCS);
+    }
+
+    /// Returns the record of this cluster, in which `a` had another address than it has now.
+    private static ClusterRecord onOldAddress(Given cluster) {
+        return ClusterRecord.of(cluster.member("a", m -> m.apiUrl(Given.api("old"))).view);
+    }
+
+    @Test
+    void a_copy_of_a_standby_leaves_the_original_cluster_alone_and_leads_after_one_ttl() {
+        Given copy =
+                withUpstream(stopped()).started(onOldAddress(given())).peer("b", primaryAt(2000));
+        assertThat(copy.turn().passes(Rule.CLAIM_CLUSTER).begun(Rule.START_STANDBY))
+                .extracting(task -> ((PostgresTask.StartStandby) task).upstream())
+                .isEqualTo(Upstream.none());
+        copy.silent("b");
+        detached(copy).turn();
+
+        copy.later(ALMOST_TTL)
+                .turn()
+                .never(Rule.ASK_RECORDS)
+                .never(Rule.ASK_UPSTREAM)
+                .holds(Rule.DCS_OUTDATED)
+                .because("[b, c]");
+        copy.later(Duration.ofSeconds(1)).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_standby_on_a_new_address_does_not_give_up_synchronous_commits() {
+        Given standby =
+                stopped()
+                        .config("synchronous_mode", true)
+                        .started(onOldAddress(given().sync("b", "c", 0)));
+        standby.turn();
+        afterTtl(detached(standby)).holds(Rule.DCS_OUTDATED).because("[b, c]");
     }
 
     @Test
     void a_stream_holds_it_back_although_that_server_refuses_the_question() {
-        Given standby = stopped();
-        standby.lastUpstream = B;
-        streaming(standby)
+        streaming(stopped())
                 .silent("b")
                 .later(Duration.ofHours(1))
                 .turn()
@@ -313,18 +354,48 @@ class RecordRulesTest {
     }
 
     @Test
-    void a_former_primary_does_not_recover_while_another_leads_but_its_copy_does() {
+    void a_former_primary_does_not_recover_while_another_leads() {
         formerPrimary()
                 .started(ClusterRecord.of(given().leader("a").view))
                 .turn()
                 .holds(Rule.LEADER_IN_OTHER_DCS);
+    }
 
-        Given original = given().leader("a").member("a", m -> m.apiUrl(Given.api("original")));
-        formerPrimary()
-                .started(ClusterRecord.of(original.view))
-                .turn()
-                .passes(Rule.CLAIM_CLUSTER)
-                .ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
+    @Test
+    void a_former_primary_on_a_new_address_waits_one_ttl_for_the_members_that_it_knows_by_name() {
+        Given moved = formerPrimary().silent("b").started(onOldAddress(given().leader("a")));
+        moved.turn().never(Rule.ASK_RECORDS).holds(Rule.WAIT_FOR_MEMBERS).because("[b, c]");
+        moved.later(Duration.ofSeconds(6)).turn().ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
+        detached(moved).turn();
+
+        moved.later(ALMOST_TTL.minusSeconds(6)).turn().never(Rule.WIN_RACE).because("[b, c]");
+        moved.later(Duration.ofSeconds(7)).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void the_wait_on_a_new_address_begins_when_the_dcs_responds() {
+        Given moved = formerPrimary().silent("b").started(onOldAddress(given().leader("a")));
+        moved.turn();
+        detached(moved).storeSilent().turn();
+        moved.later(Given.TTL).turn();
+        moved.storeReturns().turn();
+
+        moved.later(ALMOST_TTL).turn().never(Rule.WIN_RACE);
+        moved.later(Duration.ofSeconds(1)).turn().passes(Rule.WIN_RACE);
+    }
+
+    @Test
+    void a_member_acts_on_the_record_of_a_peer_but_does_not_pass_it_on() {
+        Given standby = coldStart();
+        ClusterRecord own = standby.turn().memory().cluster().record();
+        standby.records.put(Given.C, ClusterRecord.of(given().sync("b", "c", 0).optime(2000).view));
+        standby.turn();
+        standby.records.clear();
+
+        Turn turn = afterTtl(standby).never(Rule.WIN_RACE);
+
+        assertThat(turn.memory().cluster().known().progress().optime()).isEqualTo(Lsn.of(2000));
+        assertThat(turn.memory().cluster().record()).isEqualTo(own);
     }
 
     @Test
@@ -337,6 +408,15 @@ class RecordRulesTest {
             }
             emptied(primary).turn().passes(responds ? Rule.RETAKE_LEASE : Rule.FENCE_WITHOUT_LEASE);
         }
+    }
+
+    @Test
+    void an_agent_whose_postgresql_is_down_shows_that_the_primary_is_not_cut_off() {
+        Given primary = given().without("c").iLead().primary();
+        primary.turn();
+        primary.peerWithoutData("b");
+
+        emptied(primary).turn().never(Rule.FENCE_WITHOUT_LEASE).passes(Rule.RETAKE_LEASE);
     }
 
     @Test

@@ -125,6 +125,7 @@ final class Remembered {
                 new ClusterState(
                         lastHealthy,
                         record,
+                        record.equals(from.cluster().record()) ? from.cluster().learned() : null,
                         from.cluster().heartbeat(),
                         from.cluster().leaderProbe(),
                         leaderSeenNanos,

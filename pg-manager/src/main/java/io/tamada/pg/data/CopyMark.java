@@ -1,8 +1,8 @@
 package io.tamada.pg.data;
 
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.format.BackupLabel;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,20 +11,9 @@ import java.nio.file.Files;
 /// `backup_label` shows that too, but only until the first start.
 record CopyMark(DataDirectory data) {
 
+    /// Rewound data is no copy, because it has all WAL that the leader had at the rewind.
     boolean isSet() {
-        return Files.exists(SideFile.COPY_MARK.of(data.root())) || isBackup();
-    }
-
-    /// Rewound data has a label too, but it has all WAL that the leader had at the rewind.
-    private boolean isBackup() {
-        try {
-            return data.hasBackupLabel()
-                    && !PostgresText.read(data.file("backup_label"))
-                            .lines()
-                            .contains("BACKUP METHOD: pg_rewind");
-        } catch (IOException e) {
-            return data.hasBackupLabel();
-        }
+        return Files.exists(SideFile.COPY_MARK.of(data.root())) || BackupLabel.isBackup(data);
     }
 
     void set() throws IOException {
@@ -34,7 +23,7 @@ record CopyMark(DataDirectory data) {
 
     /// Call this before a start, in which PostgreSQL renames the label.
     void keep() throws IOException {
-        if (isBackup()) {
+        if (BackupLabel.isBackup(data)) {
             set();
         }
     }

@@ -7,6 +7,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.format.BackupLabel;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SourceHistory;
@@ -33,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// and no record of the cluster, it is the only trace of the primary.
 ///
 /// A start without a leader erases `primary_conninfo`, so its address is kept in a file of three
-/// lines: the scope, the member's name and the address. A copy that runs under another scope or
-/// name was made on purpose, and has no such upstream.
+/// lines: the scope, the member's name and the address. A restored backup, and a copy that runs
+/// under another scope or name, have no such upstream.
 public final class LastUpstream {
 
     private static final System.Logger LOG = System.getLogger(LastUpstream.class.getName());
@@ -75,15 +76,16 @@ public final class LastUpstream {
         }
         read = true;
         Path file = SideFile.LAST_UPSTREAM.of(data.root());
-        List<String> lines = configured();
+        boolean standby = data.hasStandbySignal() && !BackupLabel.isRestoredByUser(data);
+        List<String> lines = standby ? configured() : List.of();
         try {
             if (!lines.isEmpty()) {
                 DurableFiles.write(
                         file,
                         String.join("\n", lines) + "\n",
                         DurableFiles.permissionsIn(data.root()));
-            } else if (!data.hasStandbySignal()) {
-                // It has been promoted since, or is a backup that begins a new cluster.
+            } else if (!standby) {
+                // It has been promoted since, or is a backup that may begin a new cluster.
                 Files.deleteIfExists(file);
             } else if (Files.exists(file)) {
                 lines = Input.stored(file).lines().toList();
@@ -114,11 +116,7 @@ public final class LastUpstream {
         String name = ConnInfo.value(conninfo, "application_name");
         String host = ConnInfo.value(conninfo, "host");
         String port = ConnInfo.value(conninfo, "port");
-        return scope == null
-                        || name == null
-                        || host == null
-                        || port == null
-                        || !data.hasStandbySignal()
+        return scope == null || name == null || host == null || port == null
                 ? List.of()
                 : List.of(scope, name, new ServerAddress(host, port).urlForm());
     }

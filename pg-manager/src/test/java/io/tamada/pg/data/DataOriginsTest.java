@@ -120,6 +120,22 @@ class DataOriginsTest extends ServerFixture {
     }
 
     @Test
+    void aRestoredBackupOfAStandbyHasNoUpstream() throws Exception {
+        TestServer primary = server("primary");
+        TestServer standby = server("standby");
+        primary.bootstrap(standby);
+        standby.manager.caughtUp();
+        standby.succeed(FAST);
+        assertThat(afterRestart(standby).lastUpstream()).isNotNull();
+
+        Files.copy(
+                standby.data().resolve("backup_label.old"), standby.data().resolve("backup_label"));
+
+        assertThat(afterRestart(standby).lastUpstream()).isNull();
+        assertThat(standby.data().resolve("tamada.upstream")).doesNotExist();
+    }
+
+    @Test
     void theEndOfACrashedPrimarysWalIsReadWithoutARecovery() throws Exception {
         TestServer primary = server("primary");
         primary.bootstrap();

@@ -64,6 +64,7 @@ final class Lies {
                 new ClusterState(
                         c.lastHealthy(),
                         ClusterRecord.NONE,
+                        null,
                         c.heartbeat(),
                         c.leaderProbe(),
                         o.now(),

@@ -182,14 +182,14 @@ class BackInTimeTest {
     }
 
     @Test
-    void aStandbyWithAnotherDcsKeepsConfirmingCommits() {
+    void aStandbyWithAnotherDcsIsNotPromoted() {
         check(
                 STRICT,
                 s -> {
                     s.happensFor(Duration.ofSeconds(1), off("b"));
                     s.happens(off("c"), new Fault.OtherStore("b"));
                     s.passTtls(5);
-                    assertThat(s.postgres("b").isStreaming()).isTrue();
+                    assertThat(s.postgres("b").isWritable()).isFalse();
                     assertThat(s.alarm("b")).contains("same DCS");
                 },
                 "");

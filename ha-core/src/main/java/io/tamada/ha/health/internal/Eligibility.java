@@ -145,7 +145,7 @@ public record Eligibility(
                     String sentence =
                             switch (answer) {
                                 case Answered a -> check(reason, name, a);
-                                case PeerAnswer.Silent(String why, _) ->
+                                case PeerAnswer.Silent(String why, _, _) ->
                                         reason == Reason.UNREACHABLE
                                                 ? "is unreachable: " + why
                                                 : null;

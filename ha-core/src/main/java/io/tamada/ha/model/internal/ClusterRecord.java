@@ -15,8 +15,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The latest state of the cluster that a member knows, from the DCS or from another member. It is
-/// kept on disk, because a DCS that was restored, emptied or exchanged looks like a current one.
+/// The latest state of the cluster that a member knows. It is kept on disk, because a DCS that was
+/// restored, emptied or exchanged looks like a current one. It can hold a member back, but it never
+/// chooses a server to replicate from, because the data may be a copy.
 ///
 /// @param systemId null if nothing is known
 /// @param members those that have a key, or that the leader still expects back
@@ -34,8 +35,11 @@ public record ClusterRecord(
 
     public static final ClusterRecord NONE = of(ClusterView.EMPTY);
 
+    /// @param apiUrl null if only the member's name is known
     /// @param connUrl null if the member has published none
-    public record Address(String apiUrl, @Nullable String connUrl) {}
+    public record Address(@Nullable String apiUrl, @Nullable String connUrl) {
+        public static final Address UNKNOWN = new Address(null, null);
+    }
 
     /// The positions in `/status`.
     ///
@@ -185,7 +189,8 @@ public record ClusterRecord(
         }
         ClusterRecord newer = other.isNewerThan(this) ? other : this;
         Map<MemberName, Address> all = new TreeMap<>(members);
-        all.putAll(newer.members);
+        newer.members.forEach((name, address) ->
+                all.merge(name, address, (old, next) -> next.apiUrl == null ? old : next));
         return new ClusterRecord(
                 systemId,
                 all,
@@ -194,6 +199,19 @@ public record ClusterRecord(
                 newer.sync,
                 newer.syncWrites,
                 configWrites.learning(other.configWrites));
+    }
+
+    /// Returns this record as that of a member with the given address. If the address has changed,
+    /// only the members' names are kept: they may have moved too, or the data may be a copy, which
+    /// must leave the original cluster alone.
+    public ClusterRecord at(MemberName me, String apiUrl) {
+        String recorded = members.getOrDefault(me, Address.UNKNOWN).apiUrl;
+        if (recorded == null || recorded.equals(apiUrl)) {
+            return this;
+        }
+        Map<MemberName, Address> names = new TreeMap<>(members);
+        names.replaceAll((_, _) -> Address.UNKNOWN);
+        return new ClusterRecord(systemId, names, leader, progress, sync, syncWrites, configWrites);
     }
 
     /// Returns what anybody may read: nothing that depends on the text of the configuration.

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// What this agent has seen of the cluster, beyond the current view.
 ///
 /// @param lastHealthy the last view that had a leader; its members are queried in a race
-/// @param record what it knows beyond its own run; the DCS is checked against it
+/// @param record what this member has read from its own DCS, also in earlier runs. Only this is
+///   stored and shown to other members.
+/// @param learned the record with what other members have shown in this run; null if they have
+///   added nothing
 /// @param heartbeat the last lease renewal of another leader; null if it publishes none
 /// @param leaderProbe the last request to a leader whose lease was about to expire
 /// @param leaderSeenNanos when a leader was last known to be alive, which its key does not show
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record ClusterState(
         @Nullable ClusterView lastHealthy,
         ClusterRecord record,
+        @Nullable ClusterRecord learned,
         @Nullable Heartbeat heartbeat,
         @Nullable LeaderProbe leaderProbe,
         @Nullable Long leaderSeenNanos,
@@ -34,7 +38,12 @@ public record ClusterState(
     private static final int LOST_TTLS = 2;
 
     public static ClusterState starting(ClusterRecord record) {
-        return new ClusterState(null, record, null, null, null, null);
+        return new ClusterState(null, record, null, null, null, null, null);
+    }
+
+    /// Returns the latest known state of the cluster, against which the DCS is checked.
+    public ClusterRecord known() {
+        return learned != null ? learned : record;
     }
 
     public ClusterState update(Observed seen, ClusterView view) {
@@ -44,7 +53,10 @@ public record ClusterState(
                         || (lastHealthy != null
                                 && !view.isLeaderless()
                                 && view.status().optime().isAfter(lastHealthy.status().optime()));
-        ClusterRecord known = ofThisCluster(seen, view).seeing(view, published);
+        ClusterRecord kept = keptRecord(seen, view);
+        ClusterRecord own = kept.seeing(view, published);
+        ClusterRecord known =
+                learned != null && kept.equals(record) ? learned.seeing(view, published) : own;
         Long asked = askedNanos;
         if (seen.outcome(Rule.ASK_RECORDS) instanceof Outcome.OfRecords answers) {
             asked = seen.now();
@@ -57,7 +69,8 @@ public record ClusterState(
                 heartbeat != null && next != null && !next.renewal().equals(heartbeat.renewal());
         return new ClusterState(
                 view.isLeaderless() ? lastHealthy : view,
-                known,
+                own,
+                known.equals(own) ? null : known,
                 next,
                 leaderProbe,
                 published || renewed || isWithLeader(seen, view)
@@ -66,24 +79,23 @@ public record ClusterState(
                 asked);
     }
 
-    /// Without `/initialize`, a new cluster begins with a bootstrap, or with a primary's data that
-    /// an operator has promoted or copied to another address. Each may keep the system identifier.
-    private ClusterRecord ofThisCluster(Observed seen, ClusterView view) {
+    /// Returns the part of the record that still applies. Without `/initialize`, a new cluster
+    /// begins with a bootstrap, or with data that an operator has promoted. Each may keep the
+    /// system identifier.
+    private ClusterRecord keptRecord(Observed seen, ClusterView view) {
+        ClusterRecord here = record.at(seen.name(), seen.me().apiUrl());
         if (view.systemId() != null) {
-            return record;
+            return here;
         }
         LocalPostgres postgres = seen.postgres();
         Timeline timeline = postgres.timeline();
-        ClusterRecord.Address own = record.members().get(seen.name());
         boolean promoted =
                 timeline != null
-                        && timeline.value() > record.progress().timeline()
-                        && !seen.name().equals(record.leader());
-        boolean copied = own != null && !own.apiUrl().equals(seen.me().apiUrl());
+                        && timeline.value() > known().progress().timeline()
+                        && !seen.name().equals(known().leader());
         boolean primary = postgres instanceof LocalPostgres.Primary || seen.hasPrimaryData();
-        boolean newCluster =
-                postgres instanceof LocalPostgres.NoData || (primary && (promoted || copied));
-        ClusterRecord kept = newCluster ? ClusterRecord.NONE : record;
+        boolean newCluster = postgres instanceof LocalPostgres.NoData || (primary && promoted);
+        ClusterRecord kept = newCluster ? ClusterRecord.NONE : here;
         SystemId data = postgres.systemId();
         return data == null ? kept : kept.about(data);
     }
@@ -100,13 +112,14 @@ public record ClusterState(
     }
 
     public ClusterState probed(LeaderProbe probe) {
-        return new ClusterState(lastHealthy, record, heartbeat, probe, leaderSeenNanos, askedNanos);
+        return new ClusterState(
+                lastHealthy, record, learned, heartbeat, probe, leaderSeenNanos, askedNanos);
     }
 
     /// A member has responded as the primary.
     public ClusterState seesLeader(Observed seen) {
         return new ClusterState(
-                lastHealthy, record, heartbeat, leaderProbe, seen.now(), askedNanos);
+                lastHealthy, record, learned, heartbeat, leaderProbe, seen.now(), askedNanos);
     }
 
     /// Whether a request to this peer timed out just before its leader key expired. A peer that
@@ -150,6 +163,7 @@ public record ClusterState(
 
     /// Keeps only what is known about another member's lease.
     public ClusterState forgetData() {
-        return new ClusterState(null, ClusterRecord.NONE, heartbeat, null, leaderSeenNanos, null);
+        return new ClusterState(
+                null, ClusterRecord.NONE, null, heartbeat, null, leaderSeenNanos, null);
     }
 }

@@ -41,7 +41,7 @@ final class Answers {
                 };
         if (position == null) {
             return new PeerAnswer.Silent(
-                    "PostgreSQL is not running", status.role() == MemberRole.UNINITIALIZED);
+                    "PostgreSQL is not running", status.role() == MemberRole.UNINITIALIZED, true);
         }
         return new PeerAnswer.Answered(
                 !(postgres instanceof LocalPostgres.Primary),

@@ -30,6 +30,7 @@ final class LaterComponents {
                     Map.entry("Promote.skipped", List.of()),
                     Map.entry("ReplicationState.stalls", Memory.EMPTY.replication().stalls()),
                     Map.entry("ReplicationState.streams", Memory.EMPTY.replication().streams()),
+                    Map.entry("Silent.responded", false),
                     Map.entry("SlotPlan.absent", Set.of()),
                     Map.entry("StandbyState.supply", Supply.UNPROVEN));
 

@@ -35,7 +35,7 @@ public final class Candidates {
     public static Map<MemberName, Peer> allKnownPeers(Knowledge k, ClusterView view) {
         Map<MemberName, Peer> peers = new TreeMap<>();
         ClusterView stored = k.seen().view();
-        if (stored != null && k.memory().cluster().record().contradicts(stored)) {
+        if (stored != null && k.memory().cluster().known().contradicts(stored)) {
             peers.putAll(remembered(k));
         }
         FailsafeList list = view.failsafe().value();
@@ -49,15 +49,20 @@ public final class Candidates {
         return peers;
     }
 
-    /// Returns the other members in the record, which include the current ones.
+    /// Returns the other members in the record whose addresses are known. They include the current
+    /// members.
     public static Map<MemberName, Peer> remembered(Knowledge k) {
         Map<MemberName, Peer> peers = new TreeMap<>();
         k.memory()
                 .cluster()
-                .record()
+                .known()
                 .members()
-                .forEach((name, address) -> peers.put(name, new Peer(name, address.apiUrl())));
-        peers.remove(k.me());
+                .forEach((name, address) -> {
+                    String url = address.apiUrl();
+                    if (url != null && !name.equals(k.me())) {
+                        peers.put(name, new Peer(name, url));
+                    }
+                });
         return peers;
     }
 

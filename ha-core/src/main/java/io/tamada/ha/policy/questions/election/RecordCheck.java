@@ -41,7 +41,20 @@ public final class RecordCheck {
     private RecordCheck() {}
 
     private static ClusterRecord record(Knowledge k) {
-        return k.memory().cluster().record();
+        return k.memory().cluster().known();
+    }
+
+    /// Whether the record is used. A standby cluster has its primary elsewhere, and a paused
+    /// cluster holds no election.
+    public static boolean applies(Knowledge k) {
+        return !k.standbyCluster() && !k.paused();
+    }
+
+    /// Returns the names of the other members in the record, with or without an address.
+    public static Set<MemberName> otherMembers(Knowledge k) {
+        Set<MemberName> names = new TreeSet<>(record(k).members().keySet());
+        names.remove(k.me());
+        return names;
     }
 
     // ---- the DCS
@@ -109,11 +122,16 @@ public final class RecordCheck {
                 .toList();
     }
 
-    /// Hosts do not all start at the same instant, and any one may never return.
+    /// Hosts do not all start at the same instant, and any one may never return. A member whose
+    /// address is unknown can be found only through the DCS, so time without the DCS does not
+    /// count.
     private static boolean hasWaited(Knowledge k) {
         boolean isConfirmed = ledLast(k) && !forgetsLeader(k);
-        return k.hasLasted(
-                k.memory().agent().firstTurnNanos(), isConfirmed ? LivePeers.limit(k) : k.ttl());
+        Long since =
+                Candidates.remembered(k).keySet().equals(otherMembers(k))
+                        ? k.memory().agent().firstTurnNanos()
+                        : k.memory().agent().dcsSinceNanos();
+        return k.hasLasted(since, isConfirmed ? LivePeers.limit(k) : k.ttl());
     }
 
     /// Whether this member wrote the latest known timeline under the lease, with this data.
@@ -131,14 +149,17 @@ public final class RecordCheck {
     /// Returns the members that have not shown their records, while an agent that has seen no live
     /// leader still waits for them.
     public static Set<MemberName> stillStarting(Knowledge k) {
-        Set<MemberName> silent = new TreeSet<>();
-        if (k.memory().cluster().leaderSeenNanos() == null
-                && !hasWaited(k)
-                && k.outcome(Rule.ASK_RECORDS) instanceof Outcome.OfRecords(var responded)) {
-            silent.addAll(Candidates.remembered(k).keySet());
-            silent.removeAll(responded.keySet());
+        if (!applies(k)
+                || !k.storedView().isLeaderless()
+                || k.memory().cluster().leaderSeenNanos() != null
+                || hasWaited(k)) {
+            return Set.of();
         }
-        return silent;
+        Set<MemberName> awaited = otherMembers(k);
+        if (k.outcome(Rule.ASK_RECORDS) instanceof Outcome.OfRecords(var responded)) {
+            awaited.removeAll(responded.keySet());
+        }
+        return awaited;
     }
 
     /// Returns the members that respond and use a DCS, but have no key in this one. They may elect
@@ -165,10 +186,16 @@ public final class RecordCheck {
         long lost =
                 others.stream()
                         .filter(name ->
-                                k.storedView().member(name) == null
-                                        && !(k.answerOf(name) instanceof Answered))
+                                k.storedView().member(name) == null && !hasResponded(k, name))
                         .count();
         return 2 * lost > others.size();
+    }
+
+    /// An agent that responds is reachable, whatever the state of its PostgreSQL.
+    private static boolean hasResponded(Knowledge k, MemberName name) {
+        PeerAnswer answer = k.answerOf(name);
+        return answer instanceof Answered
+                || (answer instanceof PeerAnswer.Silent silent && silent.responded());
     }
 
     private static boolean isEmpty(ClusterView view) {
@@ -182,6 +209,9 @@ public final class RecordCheck {
             return unheard;
         }
         unheard.addAll(Candidates.allKnownPeers(k, k.storedView()).keySet());
+        if (record(k).contradicts(k.storedView())) {
+            unheard.addAll(otherMembers(k));
+        }
         Stream.of(k.storedView().sync().value(), record(k).sync())
                 .flatMap(RecordCheck::names)
                 .forEach(unheard::add);
@@ -284,8 +314,21 @@ public final class RecordCheck {
                         && !k.standbyCluster()
                         && k.memory().cluster().lastHealthy() == null
                         && isEmpty(k.storedView())
+                        && mayBeMember(k.memory().cluster().record(), source)
                 ? source
                 : null;
+    }
+
+    /// Data on a new address has forgotten the members' addresses. It may be a copy, which would
+    /// take the original's slot on that upstream and confirm commits in its name.
+    private static boolean mayBeMember(ClusterRecord own, Upstream.Member upstream) {
+        return own.progress().timeline() == 0
+                || own.members().values().stream()
+                        .anyMatch(address -> isAddressOf(upstream, address.connUrl()));
+    }
+
+    private static boolean isAddressOf(Upstream.Member upstream, @Nullable String connUrl) {
+        return (connUrl + "/").startsWith(upstream.connUrl() + "/");
     }
 
     /// Whether that server is a primary or relays the WAL of one. One that is idle in this DCS is
@@ -298,7 +341,7 @@ public final class RecordCheck {
 
     private static Stream<MemberStatus> keysOf(Knowledge k, Upstream.Member upstream) {
         return k.storedView().members().values().stream()
-                .filter(member -> (member.connUrl() + "/").startsWith(upstream.connUrl() + "/"));
+                .filter(member -> isAddressOf(upstream, member.connUrl()));
     }
 
     /// Returns the members without a key that a standby without a record knows of. It keeps a slot

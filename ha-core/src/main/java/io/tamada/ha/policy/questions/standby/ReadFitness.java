@@ -15,6 +15,7 @@ import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.policy.state.StandbyState;
 import io.tamada.ha.policy.state.Supply;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ public final class ReadFitness {
         return memory.rewind().divergence() != null
                 || Origins.isUnauthorized(seen)
                 || supply == Supply.CUT_OFF
-                || (supply == Supply.OWN && mayBeDeposed(seen, view, standby))
+                || (supply == Supply.OWN && mayBeDeposed(seen, memory, view, standby))
                 || (supply == Supply.UNPROVEN && lacksWalOfLeader(seen, standby))
                 || (view != null && isForeign(view, standby))
                 || (view != null && mayHaveDiverged(seen, memory.rewind(), view, standby));
@@ -48,11 +49,15 @@ public final class ReadFitness {
     ///
     /// @param last null if this agent has never read the DCS
     private static boolean mayBeDeposed(
-            Observation seen, @Nullable ClusterView last, LocalPostgres.Standby standby) {
+            Observation seen,
+            Memory memory,
+            @Nullable ClusterView last,
+            LocalPostgres.Standby standby) {
         Stream<WalSender> followers =
                 standby.server().senders().stream().filter(WalSender::isStreaming);
         if (last == null) {
-            return followers.findAny().isEmpty();
+            Set<MemberName> recorded = memory.cluster().record().members().keySet();
+            return !recorded.equals(Set.of(seen.name())) && followers.findAny().isEmpty();
         }
         List<String> others =
                 last.members().keySet().stream()

@@ -40,8 +40,7 @@ record RecordRules(DecisionContext d, ClusterView view) {
         boolean writable = d.seen.postgres().mayAcceptWrites();
         boolean leaderless = view.isLeaderless() && d.seen.lease() == null;
         boolean open = leaderless || (d.seen.lease() != null && d.memory.lease.isDoubted());
-        // A standby cluster has its primary elsewhere, and a paused one holds no election.
-        boolean applies = open && !d.standbyCluster() && !d.paused();
+        boolean applies = open && RecordCheck.applies(d);
         return d.firstIfAny(
                 () -> applies && !writable ? askRecords() : null,
                 () -> writable && d.seen.lease() == null ? null : replaceOldConfig(),
@@ -61,7 +60,7 @@ record RecordRules(DecisionContext d, ClusterView view) {
     }
 
     private ClusterRecord record() {
-        return d.memory.cluster.record();
+        return d.memory.cluster.known();
     }
 
     private @Nullable Decision askRecords() {
@@ -116,14 +115,13 @@ record RecordRules(DecisionContext d, ClusterView view) {
         if (question != null) {
             return question;
         }
-        // A record has the address of a leader that responds. The data may name an earlier one.
-        boolean recorded = record().contradicts(d.storedView());
+        Upstream.Member source =
+                upstream != null && RecordCheck.servesElsewhere(d, upstream) ? upstream : null;
         MemberName found = leaderElsewhere();
-        Upstream.Member source = recorded && found != null ? null : upstream;
-        MemberName leader =
-                source != null && RecordCheck.servesElsewhere(d, source) ? source.name() : found;
+        MemberName leader = found == null && source != null ? source.name() : found;
         Set<MemberName> elsewhere = RecordCheck.inOtherDcs(d);
         if (leader == null && elsewhere.isEmpty()) {
+            boolean recorded = record().contradicts(d.storedView());
             return upstream == null || recorded ? streamsFromElsewhere() : null;
         }
         d.memory.election = d.memory.election.racesSince(null);
@@ -134,7 +132,7 @@ record RecordRules(DecisionContext d, ClusterView view) {
         }
         d.memory.cluster = d.memory.cluster.seesLeader(d.seen);
         return d.first(
-                () -> source != null ? streamFrom(source) : streamFrom(leader),
+                () -> source != null ? keepStreaming(source) : start(Upstream.none()),
                 () -> d.holdFor(SOON, Rule.LEADER_IN_OTHER_DCS, leader));
     }
 
@@ -157,16 +155,9 @@ record RecordRules(DecisionContext d, ClusterView view) {
                 : null;
     }
 
-    private @Nullable Decision streamFrom(MemberName leader) {
-        ClusterRecord.Address address = record().members().get(leader);
-        if (address == null || address.connUrl() == null || d.seen.hasPrimaryData()) {
-            return start(Upstream.none());
-        }
-        return streamFrom(new Upstream.Member(leader, address.connUrl()));
-    }
-
-    /// Commits may wait for this standby. A diverged one could confirm commits that it lacks.
-    private @Nullable Decision streamFrom(Upstream source) {
+    /// Resumes the stream that the standby's own `primary_conninfo` names, because commits may wait
+    /// for it. A diverged standby could confirm commits that it lacks.
+    private @Nullable Decision keepStreaming(Upstream source) {
         Upstream present =
                 switch (d.seen.postgres()) {
                     case LocalPostgres.Standby standby -> standby.upstream();

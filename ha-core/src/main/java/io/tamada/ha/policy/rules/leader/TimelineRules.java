@@ -40,7 +40,7 @@ public final class TimelineRules {
                         Math.max(own.value(), d.seen.data().newestTimeline()),
                         Math.max(
                                 Timelines.published(view),
-                                d.memory.cluster.record().progress().timeline()));
+                                d.memory.cluster.known().progress().timeline()));
         ClusterStatus.Reservation last = view.status().reservation();
         if (last != null && last.member().equals(d.me()) && last.timeline().value() > used) {
             return null;

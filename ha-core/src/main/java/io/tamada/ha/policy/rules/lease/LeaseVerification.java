@@ -104,7 +104,7 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         SyncState sync = view.sync().value();
         return (mine != null
                         && (Timelines.isAnnounced(view, mine.value() + 1)
-                                || d.memory.cluster.record().progress().timeline() > mine.value()))
+                                || d.memory.cluster.known().progress().timeline() > mine.value()))
                 || (sync.isActive() && !sync.isLeader(d.me()));
     }
 

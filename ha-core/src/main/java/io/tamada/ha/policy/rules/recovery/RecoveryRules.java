@@ -268,7 +268,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         Set<MemberName> starting = RecordCheck.stillStarting(d);
         // One response is enough: a longer wait would let the standbys elect without this data.
         if (!starting.isEmpty()
-                && starting.equals(Candidates.remembered(d).keySet())
+                && starting.equals(RecordCheck.otherMembers(d))
                 && !d.hasLasted(d.memory.agent.firstTurnNanos(), LivePeers.limit(d))) {
             return d.holdFor(SOON, Rule.WAIT_FOR_MEMBERS, starting);
         }

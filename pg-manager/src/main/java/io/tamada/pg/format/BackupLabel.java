@@ -1,0 +1,31 @@
+package io.tamada.pg.format;
+
+import io.tamada.pg.internal.PostgresText;
+import io.tamada.pg.internal.SideFile;
+import java.io.IOException;
+import java.nio.file.Files;
+
+/// Reads from `backup_label` where data has come from. PostgreSQL renames the file when it first
+/// starts on that data.
+public final class BackupLabel {
+
+    private BackupLabel() {}
+
+    /// Whether the data is a base backup. `pg_rewind` writes a label too.
+    public static boolean isBackup(DataDirectory data) {
+        try {
+            return data.hasBackupLabel()
+                    && !PostgresText.read(data.file("backup_label"))
+                            .lines()
+                            .contains("BACKUP METHOD: pg_rewind");
+        } catch (IOException _) {
+            return data.hasBackupLabel();
+        }
+    }
+
+    /// Whether the data is a base backup that the agent has not restored or started itself. What
+    /// its files say about the cluster is then about the original, which may still be running.
+    public static boolean isRestoredByUser(DataDirectory data) {
+        return isBackup(data) && !Files.exists(SideFile.COPY_MARK.of(data.root()));
+    }
+}
