@@ -128,8 +128,7 @@ class CitusTest {
             coordinators.ctl(
                     "pause", Cluster.SCOPE, "--group", group == workers ? "1" : "0", "--wait");
             for (Member member : group.members()) {
-                member.terminate();
-                member.awaitAgentExit();
+                member.stop();
                 member.edit("citus: {database: null, databases: [shop, billing, shop]}");
                 member.start();
             }
