@@ -75,7 +75,11 @@ class MissingWalRulesTest {
                         .ended(COPY, new TaskResult.Failed("no pg_hba.conf entry", true));
         refused.turn().ends(Rule.FOLLOWS).because("no pg_hba.conf entry");
         assertThat(alarm(refused)).contains("reinitialize this member automatically");
-        refused.idle().turn().begins(Rule.CLONE_FOR_MISSING_WAL, COPY);
+        refused.turn()
+                .after()
+                .later(Duration.ofSeconds(2))
+                .turn()
+                .begins(Rule.CLONE_FOR_MISSING_WAL, COPY);
     }
 
     @Test

@@ -525,6 +525,49 @@ class RecoveryRulesTest {
     }
 
     @Test
+    void a_refused_rewind_is_tried_again_after_a_growing_pause() {
+        PostgresTask rewind = new PostgresTask.Rewind(upstreamOf("b"));
+        Given member = diverged().rewind(new RewindState.Needed("beyond the fork", true));
+        member = member.ended(rewind, new TaskResult.Failed("no room", true)).turn().after();
+        for (int seconds : List.of(4, 8, 16, 30, 30)) {
+            member = member.ended(rewind, new TaskResult.Failed("no room", true)).turn().after();
+            member =
+                    member.later(Duration.ofSeconds(seconds - 1))
+                            .turn()
+                            .ends(Rule.REWIND_FAILED)
+                            .because("no room")
+                            .after();
+            member = member.later(Duration.ofSeconds(1)).turn().begins(Rule.REWIND, rewind).after();
+        }
+    }
+
+    @Test
+    void a_refused_copy_delays_the_next_one_but_not_a_request() {
+        PostgresTask copy = new PostgresTask.Reinitialize(upstreamOf("b"), false);
+        Given member =
+                removing(given(), true, false)
+                        .down(Given.shutDown())
+                        .rewind(new RewindState.Needed("two branches", false));
+        for (int i = 0; i < 3; i++) {
+            member = member.ended(copy, new TaskResult.Failed("no room", true)).turn().after();
+        }
+        member = member.later(Duration.ofSeconds(7)).turn().ends(Rule.CLONE_FAILED).after();
+        member.request(new OperatorRequest.Reinitialize(false, false))
+                .turn()
+                .ends(Rule.REINITIALIZE);
+    }
+
+    @Test
+    void a_rewind_from_another_source_is_not_delayed() {
+        PostgresTask earlier = new PostgresTask.Rewind(upstreamOf("c"));
+        Given member = diverged().rewind(new RewindState.Needed("beyond the fork", true));
+        for (int i = 0; i < 5; i++) {
+            member = member.ended(earlier, new TaskResult.Failed("no room", true)).turn().after();
+        }
+        member.later(Duration.ofSeconds(2)).turn().ends(Rule.REWIND);
+    }
+
+    @Test
     void after_a_rewind_the_server_starts_without_another_comparison() {
         given().down(Given.shutDown())
                 .rewind(new RewindState.Needed("beyond the fork", true))

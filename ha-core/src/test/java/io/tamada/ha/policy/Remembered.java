@@ -146,7 +146,8 @@ final class Remembered {
                         slotCopy,
                         clonedForWalNanos,
                         from.standby().catchUpTo(),
-                        supply),
+                        supply,
+                        from.standby().failedRepair()),
                 new ElectionState(
                         backoffSinceNanos,
                         generation,

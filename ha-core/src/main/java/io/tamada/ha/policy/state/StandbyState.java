@@ -13,16 +13,17 @@ import org.jspecify.annotations.Nullable;
 /// @param slotCopy the last attempt to copy logical slots
 /// @param clonedForWalNanos when the member was last reinitialized because of missing WAL
 /// @param catchUpTo the position that copied data must reach; null if there is none
+/// @param failedRepair null unless the last rewind or reinitialization has failed
 public record StandbyState(
         StreamMemory stream,
         @Nullable WalProgress wal,
         @Nullable SlotCopy slotCopy,
         @Nullable Long clonedForWalNanos,
         @Nullable Lsn catchUpTo,
-        Supply supply) {
-
+        Supply supply,
+        @Nullable RepairAttempts failedRepair) {
     public static final StandbyState NONE =
-            new StandbyState(StreamMemory.NONE, null, null, null, null, Supply.UNPROVEN);
+            new StandbyState(StreamMemory.NONE, null, null, null, null, Supply.UNPROVEN, null);
 
     /// @param position the position at the start of this cycle
     /// @param compared whether the previous cycle had a position too
@@ -45,24 +46,38 @@ public record StandbyState(
                     default -> null;
                 };
         return new StandbyState(
-                stream.next(seen), progress, slotCopy, clonedForWalNanos, target, nextSupply);
+                stream.next(seen),
+                progress,
+                slotCopy,
+                clonedForWalNanos,
+                target,
+                nextSupply,
+                failedRepair);
     }
 
     public StandbyState repairs(StreamMemory stream) {
-        return new StandbyState(stream, wal, slotCopy, clonedForWalNanos, catchUpTo, supply);
+        return new StandbyState(
+                stream, wal, slotCopy, clonedForWalNanos, catchUpTo, supply, failedRepair);
     }
 
     public StandbyState copiesSlots(SlotCopy attempt) {
-        return new StandbyState(stream, wal, attempt, clonedForWalNanos, catchUpTo, supply);
+        return new StandbyState(
+                stream, wal, attempt, clonedForWalNanos, catchUpTo, supply, failedRepair);
     }
 
     public StandbyState clonesForWal(@Nullable Long atNanos) {
-        return new StandbyState(stream, wal, slotCopy, atNanos, catchUpTo, supply);
+        return new StandbyState(stream, wal, slotCopy, atNanos, catchUpTo, supply, failedRepair);
     }
 
     public StandbyState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
-        return StartState.isCopy(task) && RewindState.keptData(seen, result)
-                ? clonesForWal(null)
-                : this;
+        boolean refused = StartState.isCopy(task) && RewindState.keptData(seen, result);
+        return new StandbyState(
+                stream,
+                wal,
+                slotCopy,
+                refused ? null : clonedForWalNanos,
+                catchUpTo,
+                supply,
+                RepairAttempts.after(seen, task, result, failedRepair));
     }
 }

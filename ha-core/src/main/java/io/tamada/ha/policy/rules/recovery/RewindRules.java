@@ -8,6 +8,7 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.Durations;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.SiteHandover;
 import io.tamada.ha.policy.questions.election.Origins;
@@ -16,6 +17,7 @@ import io.tamada.ha.policy.questions.recovery.Problems;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.rules.sync.SyncStandbyRelease;
+import io.tamada.ha.policy.state.RepairAttempts;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
@@ -158,15 +160,16 @@ public final class RewindRules {
             if (leaderGoesFirst(d, view)) {
                 return d.pass("not rewinding before the leader follows the source: " + reason);
             }
-            String problem = d.seen.failureOf(PostgresTask.Rewind.class);
-            if (problem != null) {
-                return d.hold(Rule.REWIND_FAILED, problem);
+            PostgresTask rewind = new PostgresTask.Rewind(source);
+            Decision pause = pauseAfterFailure(d, Rule.REWIND_FAILED, rewind);
+            if (pause != null) {
+                return pause;
             }
             if (source instanceof Upstream.Member(MemberName name, _)
                     && !hasCheckpointed(view.member(name))) {
                 return d.holdFor(SOON, Rule.WAIT_FOR_LEADER_CHECKPOINT, name);
             }
-            return d.begin(Rule.REWIND, new PostgresTask.Rewind(source), reason);
+            return d.begin(Rule.REWIND, rewind, reason);
         }
         if (Problems.mayCloneDiverged(d.seen)) {
             return reinitialize(d, Rule.CLONE_DIVERGED, source, reason);
@@ -214,13 +217,25 @@ public final class RewindRules {
         return null;
     }
 
-    /// If the source has just refused a copy, the retry waits for a later HA cycle.
+    /// If the source has just refused a copy, the retry waits.
     public static Decision reinitialize(
             DecisionContext d, Rule rule, Upstream source, String reason) {
-        String refusal = d.seen.failureOf(PostgresTask.Reinitialize.class);
-        return refusal == null
-                ? d.begin(rule, new PostgresTask.Reinitialize(source, false), reason)
-                : d.hold(Rule.CLONE_FAILED, refusal);
+        PostgresTask task = new PostgresTask.Reinitialize(source, false);
+        Decision pause = pauseAfterFailure(d, Rule.CLONE_FAILED, task);
+        return pause != null ? pause : d.begin(rule, task, reason);
+    }
+
+    /// @return null if the repair may begin
+    private static @Nullable Decision pauseAfterFailure(
+            DecisionContext d, Rule rule, PostgresTask repair) {
+        RepairAttempts failed = d.memory.standby.failedRepair();
+        if (failed == null) {
+            return null;
+        }
+        Duration left = failed.pauseLeft(d.seen, repair);
+        return left.isZero()
+                ? null
+                : d.holdFor(Durations.shorter(left, d.loopWait()), rule, failed.problem());
     }
 
     /// Before its first checkpoint a promoted leader's control file still shows the old timeline.

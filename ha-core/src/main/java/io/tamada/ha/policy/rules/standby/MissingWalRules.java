@@ -13,6 +13,7 @@ import io.tamada.ha.policy.questions.recovery.Problems;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.rules.recovery.RewindRules;
+import io.tamada.ha.policy.state.RepairAttempts;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
@@ -39,14 +40,18 @@ public record MissingWalRules(DecisionContext d, ClusterView view, MemberName le
             return comparison;
         }
         String obstacle = obstacle(missing);
-        if (obstacle == null) {
-            obstacle = d.seen.failureOf(PostgresTask.Reinitialize.class);
+        Upstream source = Upstreams.cloneSource(d, view, leader);
+        RepairAttempts failed = d.memory.standby.failedRepair();
+        if (obstacle == null
+                && failed != null
+                && failed.pauseLeft(d.seen, new PostgresTask.Reinitialize(source, false))
+                        .isPositive()) {
+            obstacle = failed.problem();
         }
         if (obstacle != null) {
             return d.pass("postponing reinitialization: " + obstacle);
         }
         d.memory.standby = d.memory.standby.clonesForWal(d.seen.now());
-        Upstream source = Upstreams.cloneSource(d, view, leader);
         return RewindRules.reinitialize(d, Rule.CLONE_FOR_MISSING_WAL, source, missing.problem());
     }
 
