@@ -354,7 +354,7 @@ class RepairChecksTest extends ServerFixture {
 
         old.succeed(rewind());
 
-        follows();
+        assertThat(old.data().resolve("backup_label")).content().contains("pg_rewind");
     }
 
     @Test
