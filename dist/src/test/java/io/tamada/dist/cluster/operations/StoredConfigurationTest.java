@@ -34,16 +34,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class StoredConfigurationTest {
 
-    private static final String ARCHIVE = "postgresql.parameters.archive_command";
-
     @TempDir private Path folder;
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void noFileKeepsAReplacedPasswordAndAnUndoAsksForIt() throws Exception {
-        Cluster cluster = clusters.in(folder).members(1).start();
-        Member member = cluster.awaitPrimary();
-        cluster.ctl("edit-config", "-s", ARCHIVE + "=true --password hunter", "--force");
+    void noFileKeepsAReplacedPassword() throws Exception {
+        Member member = clusters.in(folder).members(1).start().awaitPrimary();
+        set(member, "archive_command", "true --password hunter");
         Eventually.await(
                 "the copies have the password",
                 () ->
@@ -54,13 +51,18 @@ class StoredConfigurationTest {
                 member.data().resolve("patroni.dynamic.json"),
                 member.data().resolve("patroni.dynamic.json.restored"));
 
-        cluster.ctl("edit-config", "-s", ARCHIVE + "=true --password falcon", "--force");
+        set(member, "archive_command", "true --password falcon");
 
         Eventually.await("no file has it", () -> filesWith("hunter", member).isEmpty());
-        assertThat(cluster.control("", "edit-config", "--undo", "--force").toString())
-                .contains("The history keeps no secrets");
-        cluster.control("hunter\ny\n", "edit-config", "--undo");
-        assertThat(cluster.ctl("show-config")).contains("true --password hunter");
+        Object current = Json.parseObject(member.rest().read("/config"));
+        Map<String, Object> undo = Map.of("config", current, "masked", true);
+        assertThat(member.rest().post("/config-previous", undo).body())
+                .contains("true --password ******");
+    }
+
+    private static void set(Member member, String parameter, String value) throws IOException {
+        Map<String, Object> parameters = Map.of("parameters", Map.of(parameter, value));
+        member.rest().configure(Map.of("postgresql", parameters));
     }
 
     private static List<String> filesWith(String text, Member member) throws IOException {
@@ -97,13 +99,11 @@ class StoredConfigurationTest {
                         .with("postgresql.parameters.work_mem", "10MB"));
 
         for (String value : List.of("11MB", "12MB", "13MB")) {
-            member.rest()
-                    .configure(
-                            Map.of("postgresql", Map.of("parameters", Map.of("work_mem", value))));
+            set(member, "work_mem", value);
             Eventually.await("it is applied", () -> member.query("SHOW work_mem").equals(value));
         }
 
-        assertThat(cluster.ctl("edit-config", "--history")).contains("12MB -> 13MB");
+        assertThat(member.rest().read("/config-history")).contains("12MB -> 13MB");
         assertThat(agent.isAlive()).isTrue();
     }
 

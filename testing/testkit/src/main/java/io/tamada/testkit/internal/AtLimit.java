@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// properties are those of [Mutations].
 public final class AtLimit {
 
-    /// The launchers' stack, and the smallest of their heaps. An agent has 16 MB more.
+    /// The launchers' stack, and the smallest of their heaps.
     public static final List<String> JVM_OPTIONS =
             List.of("-Xss256k", "-Xmx48m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
