@@ -45,10 +45,11 @@ record ConfigReviewEndpoint(HostProgram program, int bytesMax) {
     static Operation previousOperation() {
         return Operation.of("Returns an earlier dynamic configuration, without changing anything.")
                 .body(
-                        "`config`, the current configuration, and optionally `steps`, the number of changes to go back (default 1).")
+                        "`config`, the current configuration, and optionally `steps`, the number of changes to go back (default 1). With `masked: true`, a secret that has changed since is returned as `******`, and you must fill it in.")
                 .answers(200, "The configuration, with the current value of `pause`.")
                 .answers(400, "A field is missing or invalid.")
-                .answers(404, "This member does not remember it.");
+                .answers(404, "This member does not remember it.")
+                .answers(409, "It had a secret that has changed since, and `masked` is not set.");
     }
 
     Response check(Request request) throws InterruptedException {
