@@ -122,7 +122,7 @@ public enum Rule {
     FENCE_OLD_TIMELINE("demoted self: the local timeline %s is behind the cluster timeline %s"),
     FENCE_UNAUTHORIZED_PRIMARY("demoted self: this server was promoted without the leader lease"),
     RETAKE_LEASE(
-            "the cluster has no leader and this member is a running primary or a paused standby leader: acquiring the leader lease"),
+            "the cluster has no leader and this member already has the leader's role: acquiring the leader lease"),
     RETAKE_LEASE_AGAIN(
             "the leader key disappeared: retrying to acquire it while the other members wait for lease expiry"),
     WAIT_FOR_LEASE_END(

@@ -66,6 +66,7 @@ class PauseRulesTest {
     private static Given withoutLeader(@Nullable Upstream upstream) {
         return given().standbyCluster()
                 .paused()
+                .knownStore(view -> view.leader(Given.A))
                 .nobodyLeads()
                 .postgres(Given.standby(1, 1000, upstream, "streaming"));
     }
@@ -84,7 +85,7 @@ class PauseRulesTest {
 
     @Test
     void a_standby_leader_takes_its_key_again_after_a_restart_of_its_agent() {
-        Given restarted = withoutLeader(null);
+        Given restarted = withoutLeader(null).remember(m -> m.lastHealthy = null);
         restarted.lastUpstream =
                 new Upstream.Member(MemberName.of("far:5432"), "postgres://far:5432");
         restarted.turn().passes(Rule.RETAKE_LEASE);
@@ -99,5 +100,23 @@ class PauseRulesTest {
     @Test
     void a_standby_leader_leaves_the_key_to_a_requested_candidate() {
         withoutLeader(source()).failoverTo("b").turn().never(Rule.RETAKE_LEASE);
+    }
+
+    @Test
+    void a_nofailover_member_that_follows_the_source_does_not_take_the_key() {
+        withoutLeader(source())
+                .tag("nofailover", true)
+                .turn()
+                .never(Rule.RETAKE_LEASE)
+                .ends(Rule.NO_RACE_IN_PAUSE);
+    }
+
+    @Test
+    void a_member_that_has_seen_another_leader_does_not_take_the_key() {
+        withoutLeader(source())
+                .remember(m -> m.lastHealthy = given().view)
+                .turn()
+                .never(Rule.RETAKE_LEASE)
+                .ends(Rule.NO_RACE_IN_PAUSE);
     }
 }

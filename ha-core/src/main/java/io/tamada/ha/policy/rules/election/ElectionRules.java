@@ -5,6 +5,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.StorageFault;
@@ -107,12 +108,21 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         ClusterView view = RecordCheck.trusted(d);
         FailoverRequest request = FailoverRequests.dueRequest(d, view);
         return d.first(
-                () -> d.paused() && request == null && followsSource(standby) ? retake() : null,
+                () ->
+                        d.paused() && request == null && mayHaveLed(view) && followsSource(standby)
+                                ? retake()
+                                : null,
                 () -> outOfRace(view, request),
                 () -> VanishedLease.await(d, view, request),
                 () -> giveUpRequest(view),
                 () -> backoff(standby, request),
                 new LeaderRace(d, view, standby, request)::decide);
+    }
+
+    /// While there is no leader, the members that cannot lead follow the source too.
+    private boolean mayHaveLed(ClusterView view) {
+        MemberName former = FailoverRequests.formerLeader(d, view);
+        return !d.seen.me().tags().noFailover() && (former == null || former.equals(d.me()));
     }
 
     /// Whether the server is set up as the leader of a standby cluster, so that the lease changes
