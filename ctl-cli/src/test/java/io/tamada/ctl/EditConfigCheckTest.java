@@ -113,7 +113,7 @@ class EditConfigCheckTest {
 
         Bench.Ran asked = bench.run("edit-config batman --undo", "hunter", "falcon", "y");
 
-        assertThat(asked.out()).contains("Earlier secret in tool").doesNotContain("hunter");
+        assertThat(asked.out()).contains("replaces in tool").doesNotContain("hunter");
         assertThat(bench.valueOf("config")).contains("--password hunter s3://me:falcon@host");
     }
 }

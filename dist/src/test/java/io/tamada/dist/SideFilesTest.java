@@ -30,9 +30,16 @@ class SideFilesTest {
             Map.of(
                     SideFile.CONFIGURATION_MODES, Set.of("SourceFiles"),
                     SideFile.DYNAMIC_COPY,
-                            Set.of("ConfigFiles", "DynamicCache", "NodeWiring", "PostgresSettings"),
-                    SideFile.RESTORED_DYNAMIC_COPY, Set.of("ServerCondition", "SlotRecordFile"),
+                            Set.of(
+                                    "ConfigFiles",
+                                    "DynamicCache",
+                                    "NodeChecks",
+                                    "NodeWiring",
+                                    "PostgresSettings"),
+                    SideFile.RESTORED_DYNAMIC_COPY,
+                            Set.of("DynamicCache", "ServerCondition", "SlotRecordFile"),
                     SideFile.UPGRADE_WORK, Set.of("Volume"),
+                    SideFile.COPY_MARK, Set.of("BackupLabel"),
                     SideFile.IN_THE_WAY, Set.of("DataRemoval"),
                     SideFile.FAILED_BOOTSTRAP, Set.of("DataRemoval"),
                     SideFile.ROLLED_BACK, Set.of("KeptData", "Volume"),

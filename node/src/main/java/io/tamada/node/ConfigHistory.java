@@ -10,6 +10,7 @@ import io.tamada.ha.model.internal.ConfigSecrets;
 import io.tamada.ha.model.internal.ConfigSecrets.Place;
 import io.tamada.rest.ConfigService;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -57,16 +59,43 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
         ConfigDocument masked = ConfigSecrets.masked(config);
         Map<Place, List<Object>> next = ConfigSecrets.of(config);
         ConfigDocument newest = entries.isEmpty() ? null : entries.getFirst().masked();
-        List<Place> replaced =
-                ConfigSecrets.of(newest == null ? ConfigDocument.EMPTY : newest).keySet().stream()
-                        .filter(p -> !secrets.containsKey(p) || !secrets.get(p).equals(next.get(p)))
-                        .toList();
+        List<Place> replaced = new ArrayList<>();
+        carriedBack(next, newest == null ? ConfigDocument.EMPTY : newest)
+                .forEach((place, values) -> {
+                    if (!values.equals(secrets.get(place))) {
+                        replaced.add(place);
+                    }
+                });
         if (masked.equals(newest) && replaced.isEmpty()) {
             return this;
         }
         List<Entry> all = new ArrayList<>(entries);
-        all.addFirst(new Entry(now, masked, replaced));
+        all.addFirst(new Entry(now, masked, List.copyOf(replaced)));
         return new ConfigHistory(all, next);
+    }
+
+    /// Returns the values that the places of a configuration have with the secrets of the next one.
+    /// A command or a rule that was edited takes those of the text that succeeded it.
+    private static Map<Place, List<Object>> carriedBack(
+            Map<Place, List<Object>> next, ConfigDocument masked) {
+        Map<Place, List<Object>> values = ConfigSecrets.of(masked);
+        Map<String, Queue<Place>> added = new HashMap<>();
+        next.keySet().stream()
+                .filter(place -> !values.containsKey(place))
+                .forEach(place ->
+                        added.computeIfAbsent(place.setting(), _ -> new ArrayDeque<>()).add(place));
+        values.replaceAll((place, masks) -> {
+            if (next.containsKey(place)) {
+                return next.get(place);
+            }
+            Place edited = added.getOrDefault(place.setting(), new ArrayDeque<>()).poll();
+            return edited == null
+                    ? masks
+                    : next.getOrDefault(edited, List.of()).stream()
+                            .<Object>map(value -> place.with(edited.secretsIn(value)))
+                            .toList();
+        });
+        return values;
     }
 
     /// Returns an earlier configuration. A secret that has not changed since is taken from
@@ -78,9 +107,15 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
         if (steps >= all.size()) {
             return Optional.empty();
         }
+        Map<Place, List<Object>> known = ConfigSecrets.of(current);
+        for (int i = 0; i < steps; i++) {
+            known = carriedBack(known, all.get(i + 1).masked());
+            for (Place place : all.get(i).replaced()) {
+                known.replace(place, List.of());
+            }
+        }
         Map<Place, Iterator<Object>> unchanged = new HashMap<>();
-        ConfigSecrets.of(current).forEach((p, values) -> unchanged.put(p, values.iterator()));
-        all.subList(0, steps).forEach(entry -> entry.replaced().forEach(unchanged::remove));
+        known.forEach((place, values) -> unchanged.put(place, values.iterator()));
         ConfigDocument earlier =
                 ConfigSecrets.replaced(
                         all.get(steps).masked(),

@@ -20,9 +20,12 @@ import io.tamada.pg.settings.DynamicCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +72,10 @@ final class DynamicCache implements AutoCloseable {
 
     /// Returns the saved configuration; empty if it is missing or invalid.
     Optional<ConfigDocument> read() {
-        Path file = SideFile.DYNAMIC_COPY.of(dataDir);
+        return read(SideFile.DYNAMIC_COPY.of(dataDir));
+    }
+
+    private static Optional<ConfigDocument> read(Path file) {
         try {
             if (!Files.exists(file)) {
                 return Optional.empty();
@@ -138,20 +144,42 @@ final class DynamicCache implements AutoCloseable {
         return ConfigDocument.of(root);
     }
 
-    /// A secret that is changed or removed must not stay in the copy from a restored backup.
     private boolean writeCopy(ConfigDocument configuration, ConfigDocument before) {
-        boolean keepsSecrets =
-                ConfigSecrets.of(configuration)
-                        .entrySet()
-                        .containsAll(ConfigSecrets.of(before).entrySet());
         return write(
                 SideFile.DYNAMIC_COPY,
                 _ -> {
-                    if (!keepsSecrets) {
-                        DynamicCopy.deleteRestored(dataDir);
-                    }
                     DynamicCopy.write(dataDir, Json.compact(configuration.root()));
+                    maskInRestored(before, configuration);
                 });
+    }
+
+    /// A secret that is changed or removed must not stay in the copy from a restored backup. The
+    /// rest of that file is needed, for example by the alarm `archiving_off`.
+    void maskInRestored(ConfigDocument before, ConfigDocument after) throws IOException {
+        ConfigDocument restored = read(SideFile.RESTORED_DYNAMIC_COPY.of(dataDir)).orElse(null);
+        if (restored == null) {
+            return;
+        }
+        Set<String> removed = secrets(before);
+        removed.removeAll(secrets(after));
+        ConfigDocument masked =
+                ConfigSecrets.replaced(
+                        restored,
+                        (place, value) ->
+                                Collections.disjoint(place.secretsIn(value), removed)
+                                        ? value
+                                        : place.masked());
+        if (!masked.equals(restored)) {
+            DynamicCopy.writeRestored(dataDir, Json.compact(masked.root()));
+        }
+    }
+
+    private static Set<String> secrets(ConfigDocument config) {
+        Set<String> all = new HashSet<>();
+        ConfigSecrets.of(config)
+                .forEach((place, values) ->
+                        values.forEach(value -> all.addAll(place.secretsIn(value))));
+        return all;
     }
 
     private boolean writeHistory(ConfigHistory seen) {

@@ -132,4 +132,46 @@ class ConfigHistoryTest {
         assertThat(read.text()).doesNotContain("hunter");
         assertThat(read.previous(ttl(2), 1)).contains(ttl(1).with("password", "******"));
     }
+
+    private static ConfigDocument command(String text) {
+        return ConfigDocument.of(Map.of("archive_command", text));
+    }
+
+    @Test
+    void anUndoKeepsTheSecretOfACommandThatWasEdited() {
+        ConfigDocument first = command("PGPASSWORD=hunter push s3://me:owl@a");
+        ConfigDocument second = command("PGPASSWORD=hunter push s3://me:owl@b");
+        ConfigDocument third = command("PGPASSWORD=falcon push s3://me:owl@c");
+
+        assertThat(of(first, second).previous(second, 1)).contains(first);
+        assertThat(of(first, second, third).previous(third, 2))
+                .contains(command("PGPASSWORD=****** push s3://me:******@a"));
+    }
+
+    @Test
+    void anUndoKeepsTheSecretOfEachEditedRule() {
+        String rule = "host all all %s ldap ldapbindpasswd=%s";
+        ConfigDocument before =
+                ttl(1).with("pg_hba", List.of(rule.formatted("a", "x"), rule.formatted("b", "y")));
+        ConfigDocument after =
+                ttl(1).with("pg_hba", List.of(rule.formatted("c", "y"), rule.formatted("a", "x")));
+
+        assertThat(of(before).previous(after, 1)).contains(before);
+    }
+
+    @Test
+    void aParameterThatIsOnlyNamedLikeASecretIsUndone() {
+        ConfigDocument before = ttl(1).with("md5_password_warnings", "off");
+
+        assertThat(of(before).previous(ttl(1), 1)).contains(before);
+    }
+
+    @Test
+    void thePunctuationAfterASecretIsKept() {
+        ConfigDocument before = command("export PGPASSWORD=a;b; psql 'password=c' --pass 'd e'f");
+
+        assertThat(of(before).previous(ttl(1), 1))
+                .contains(
+                        command("export PGPASSWORD=******; psql 'password=******' --pass ******"));
+    }
 }

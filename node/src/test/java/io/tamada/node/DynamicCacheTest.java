@@ -2,10 +2,13 @@ package io.tamada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.Json;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.pg.PostgresSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,5 +39,29 @@ class DynamicCacheTest {
         try (DynamicCache cache = new DynamicCache(directory.resolve("none"))) {
             assertThat(cache.read()).isEmpty();
         }
+    }
+
+    @Test
+    void theCopyFromABackupLosesOnlyTheSecretThatWasRemoved() throws IOException {
+        ConfigDocument before =
+                ConfigDocument.of(
+                        Map.of(
+                                "archive_mode",
+                                "on",
+                                "archive_command",
+                                "PGPASSWORD=owl push /a",
+                                "token",
+                                "hunter"));
+        ConfigDocument after =
+                ConfigDocument.of(Map.of("archive_command", "PGPASSWORD=owl push /b"));
+        Path restored = directory.resolve("patroni.dynamic.json.restored");
+        Files.writeString(restored, Json.compact(before.root()));
+
+        try (DynamicCache cache = new DynamicCache(directory)) {
+            cache.maskInRestored(before, after);
+        }
+
+        assertThat(Json.parseObject(Files.readString(restored)))
+                .isEqualTo(before.with("token", "******").root());
     }
 }

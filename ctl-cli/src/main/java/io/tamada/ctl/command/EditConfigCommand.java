@@ -203,7 +203,11 @@ final class EditConfigCommand extends CtlCommand {
     }
 
     private String askSecret(String place) {
-        return ctl.dialogue().askHidden("Earlier secret in " + place + ", with any quotes");
+        return ctl.dialogue()
+                .askHidden(
+                        "Enter the text that ****** replaces in "
+                                + place
+                                + ", including its quotes");
     }
 
     /// Applies the edits in this order: replacement, patch, single settings, PostgreSQL parameters.

@@ -30,8 +30,12 @@ public final class DynamicCopy {
         }
     }
 
-    /// Deletes the copy that [#setAside] has kept.
-    public static void deleteRestored(Path dataDirectory) throws IOException {
-        Files.deleteIfExists(SideFile.RESTORED_DYNAMIC_COPY.of(dataDirectory));
+    /// Replaces the copy that [#setAside] has kept.
+    public static void writeRestored(Path dataDirectory, String json) throws IOException {
+        boolean _ =
+                DurableFiles.write(
+                        SideFile.RESTORED_DYNAMIC_COPY.of(dataDirectory),
+                        json,
+                        DurableFiles.permissionsIn(dataDirectory));
     }
 }

@@ -20,17 +20,66 @@ public final class ConfigSecrets {
 
     public static final String MASK = "******";
 
+    /// The punctuation at the end of a word belongs to the command around it.
+    private static final String WORD = "\\S*[^\\s;'\")]";
+
     private static final Pattern ASSIGNED =
             Pattern.compile(
-                    "(?i)((?:passw|secret|token|passphrase|access.key|cipher.pass)[\\w-]{0,30}\\s*[=:]\\s*|--pass\\w{0,10}\\s+)('[^']*'|\"[^\"]*\"|\\S+)");
+                    "(?i)((?:passw|secret|token|passphrase|access.key|cipher.pass)[\\w-]{0,30}\\s*[=:]\\s*|--pass\\w{0,10}\\s+)(?:(?:'[^']*'|\"[^\"]*\")(?:%1$s)?|%1$s|\\S+)"
+                            .formatted(WORD));
 
     private static final Pattern IN_URL = Pattern.compile("(://[^\\s:/@]*:)[^\\s/]+@");
+
+    /// Parameters of PostgreSQL that are only named like a secret.
+    private static final Set<String> NOT_SECRET =
+            Set.of(
+                    "password_encryption",
+                    "md5_password_warnings",
+                    "passwordcheck.min_password_length");
 
     /// A value or a list entry that has a secret.
     ///
     /// @param setting the dotted path
     /// @param masked the text without its secrets
-    public record Place(String setting, String masked) {}
+    public record Place(String setting, String masked) {
+
+        /// Returns the texts that the masks replace in a value of this place.
+        public List<String> secretsIn(Object value) {
+            String text = value.toString();
+            String[] parts = parts();
+            List<String> secrets = new ArrayList<>();
+            int start = parts[0].length();
+            for (int i = 1; i < parts.length; i++) {
+                int end =
+                        i == parts.length - 1
+                                ? text.length() - parts[i].length()
+                                : text.indexOf(parts[i], start);
+                if (end < start) {
+                    return List.of(text);
+                }
+                secrets.add(text.substring(start, end));
+                start = end + parts[i].length();
+            }
+            return secrets;
+        }
+
+        /// Returns the text with these secrets. It stays masked if their number differs.
+        public String with(List<String> secrets) {
+            String[] parts = parts();
+            if (secrets.size() != parts.length - 1) {
+                return masked;
+            }
+            StringBuilder text = new StringBuilder(parts[0]);
+            for (int i = 1; i < parts.length; i++) {
+                text.append(secrets.get(i - 1)).append(parts[i]);
+            }
+            return text.toString();
+        }
+
+        private String[] parts() {
+            return masked.split(Pattern.quote(MASK), -1);
+        }
+    }
 
     private ConfigSecrets() {}
 
@@ -42,7 +91,7 @@ public final class ConfigSecrets {
 
     /// Whether all values at and below this key are masked.
     public static boolean isSecret(String key) {
-        return looksSecret(key) && !key.equals("password_encryption");
+        return looksSecret(key) && !NOT_SECRET.contains(key);
     }
 
     public static ConfigDocument masked(ConfigDocument config) {
