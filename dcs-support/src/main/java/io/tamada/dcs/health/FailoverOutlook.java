@@ -155,10 +155,11 @@ public record FailoverOutlook(
         if (obstacle.isEmpty()) {
             obstacle = ofRoutes(facts, rules, eligible);
         }
-        if (!obstacle.isEmpty()
-                && !facts.settings().paused()
-                && survivors(facts).stream().anyMatch(facts::isDistrusted)) {
-            obstacle = NOT_CHECKED;
+        if (!obstacle.isEmpty() && survivors(facts).stream().anyMatch(facts::isDistrusted)) {
+            obstacle =
+                    withoutReports(
+                            facts,
+                            voters != null && !dcs.isProven() ? dcs.observation() : NOT_CHECKED);
         }
         if (!obstacle.isEmpty()) {
             return new FailoverOutlook(
@@ -185,6 +186,26 @@ public record FailoverOutlook(
                         .toList(),
                 commits.holds() == null ? commits.observation() : "",
                 Shortcomings.of(facts, eligible));
+    }
+
+    /// Returns an obstacle that holds whatever the distrusted standbys would report.
+    private static String withoutReports(HealthFacts facts, String otherwise) {
+        String obstacle = ofPauseOrDcs(facts);
+        if (!obstacle.isEmpty()) {
+            return obstacle;
+        }
+        return survivors(facts).stream()
+                        .map(facts.view()::member)
+                        .allMatch(key -> key != null && key.tags().noFailover())
+                ? "every standby is tagged nofailover"
+                : otherwise;
+    }
+
+    private static String ofPauseOrDcs(HealthFacts facts) {
+        if (facts.settings().paused()) {
+            return "the cluster is paused";
+        }
+        return facts.dcsReachable() && facts.inFailsafe().isEmpty() ? "" : "the DCS is unreachable";
     }
 
     /// Returns the ballot that decides the election: its first, or the one after a ttl.
@@ -246,11 +267,9 @@ public record FailoverOutlook(
     /// Returns what keeps every member from being promoted; empty if nothing does.
     private static String ofCluster(
             HealthFacts facts, Eligibility rules, Ballot ballot, List<MemberName> eligible) {
-        if (facts.settings().paused()) {
-            return "the cluster is paused";
-        }
-        if (!facts.dcsReachable() || !facts.inFailsafe().isEmpty()) {
-            return "the DCS is unreachable";
+        String obstacle = ofPauseOrDcs(facts);
+        if (!obstacle.isEmpty()) {
+            return obstacle;
         }
         int needed = facts.view().sync().value().quorum() + 1;
         if (rules.needsQuorum()

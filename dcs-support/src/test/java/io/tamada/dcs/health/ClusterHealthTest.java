@@ -19,6 +19,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.internal.MemberExtras;
 import java.time.Duration;
 import java.time.Instant;
@@ -781,5 +782,20 @@ class ClusterHealthTest {
         assertThat(writesSurvive().isProven()).as("the leader lacks it too").isTrue();
         primary(A, alarms.formatted("de_DE"));
         assertThat(writesSurvive().isProven()).isFalse();
+    }
+
+    @Test
+    void aDistrustedStandbyDoesNotHideWhatTheDcsShows() {
+        reports.put(B, MemberReport.unreachable(HealthFacts.DISTRUSTED + B));
+        reports.put(C, MemberReport.unreachable(HealthFacts.DISTRUSTED + C));
+        voters = new StoreServers.Listing.Unknown("timed out");
+        assertThat(ClusterHealth.of(facts(), voters).failover().obstacle()).contains("voters");
+
+        for (MemberName name : List.of(B, C)) {
+            view.member(
+                    MemberStatus.builder(name).tags(new Tags(Map.of("nofailover", true))).build());
+        }
+        assertThat(ClusterHealth.of(facts()).failover().sentence())
+                .isEqualTo("A failover would fail: every standby is tagged nofailover");
     }
 }
