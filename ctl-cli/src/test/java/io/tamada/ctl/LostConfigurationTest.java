@@ -27,4 +27,18 @@ class LostConfigurationTest {
             assertThat(bench.api("pg1").requests()).contains("PATCH /config {\"pause\": null}");
         }
     }
+
+    @Test
+    void aMemberOfAnEarlierReleaseIsPassedOver(@TempDir Path home) {
+        try (Bench bench = new Bench(home)) {
+            bench.key("initialize", "7711428675501749787")
+                    .key("members/pg0", STOPPED.formatted(",\"pause\":true"))
+                    .key("members/pg1", STOPPED.formatted(",\"pause\":true"))
+                    .reporting();
+            bench.api("pg0").answer("PATCH /config", 503, "There is no valid configuration");
+            bench.api("pg1").answer("PATCH /config", 200, "{}");
+
+            assertThat(bench.run("resume --force").out()).contains("cluster management is resumed");
+        }
+    }
 }

@@ -237,7 +237,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                             timeout)
                     : null;
         } catch (NoAnswer e) {
-            return e.reply instanceof RestReply.NoResponse
+            return Thread.currentThread().isInterrupted()
                     ? new RestReply.Unreachable(e.reply.details())
                     : null;
         } catch (InterruptedException e) {

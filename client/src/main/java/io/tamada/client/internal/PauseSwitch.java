@@ -35,6 +35,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                 Collections.singletonMap("pause", on ? Boolean.TRUE : null);
         String nobody = "Can not find accessible cluster member";
         OperationResult lost = Results.refused(Reason.UNREACHABLE, nobody);
+        OperationResult refused = null;
         for (MemberStatus member : recipients(before)) {
             RestReply reply = access.patchConfig(member, patch);
             switch (reply) {
@@ -42,12 +43,19 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                     return done();
                 }
                 case RestReply.Answered(int status, String body, _) -> {
-                    return Results.after(
-                            lost.changed(),
-                            Refusal.of(
-                                    reply,
-                                    "Failed: %s cluster management status code=%d, (%s)"
-                                            .formatted(verb(), status, body)));
+                    OperationResult result =
+                            Results.after(
+                                    lost.changed(),
+                                    Refusal.of(
+                                            reply,
+                                            "Failed: %s cluster management status code=%d, (%s)"
+                                                    .formatted(verb(), status, body)));
+                    refused = refused == null ? result : Results.worse(refused, result);
+                    // Patroni and earlier releases cannot restore a lost configuration.
+                    if (before.view().config() != null || status != 503) {
+                        return refused;
+                    }
+                    continue;
                 }
                 case RestReply.Unreachable _, RestReply.NoResponse _ -> {
                     access.progress()
@@ -73,6 +81,9 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
             }
         }
         if (lost.changed() == Changed.NO) {
+            if (refused != null) {
+                return refused;
+            }
             throw new InvalidRequest(Reason.UNREACHABLE, nobody);
         }
         access.progress().unanswered(lost);

@@ -1,9 +1,9 @@
 package io.tamada.client.internal;
 
-import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -334,5 +335,24 @@ class HttpMemberApiTest {
 
     private static RestAccess showing(String certfile, @Nullable String keyfile) {
         return new RestAccess(null, false, null, certfile, keyfile, null);
+    }
+
+    @Test
+    void aStrangerAtTheListenAddressDoesNotHideTheMember()
+            throws IOException, InterruptedException {
+        HttpsServer member = secure(shown(authority.sign("member", "127.0.0.1")), false);
+        HttpsServer stranger = secure(shown(authority.sign("stranger", "127.0.0.1")), false);
+        stranger.createContext("/liveness", HttpExchange::close);
+        try {
+            LocalMember local =
+                    new LocalMember(
+                            "127.0.0.1:" + stranger.getAddress().getPort(),
+                            URI.create(url(member)).getAuthority());
+            assertThat(restart(trusting(authority.ca()), local, url(member)).statusOrZero())
+                    .isEqualTo(200);
+        } finally {
+            member.stop(0);
+            stranger.stop(0);
+        }
     }
 }
