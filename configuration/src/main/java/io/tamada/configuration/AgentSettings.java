@@ -276,7 +276,7 @@ final class AgentSettings {
                 local(
                         "ctl.verify_peers",
                         choice("none", "chain", "full"),
-                        "How members verify each other's certificates: `none`, `chain` (the issuing CA) or `full` (the CA and the host name). Default: `chain` with `ctl.certfile`. With only a CA in `ctl.cacert` or `restapi.cafile`, and without `ctl.insecure`, that CA must have signed the certificate, which may have expired. Otherwise `none`."),
+                        "How members verify each other's certificates: `none`, `chain` (the issuing CA) or `full` (the CA and the host name). Default: `chain` with `ctl.certfile`. With only a CA in `ctl.cacert` or `restapi.cafile`, and without `ctl.insecure`, members check that this CA signed the certificate, and accept an expired one. Otherwise `none`."),
                 local(
                                 "ctl.cacert",
                                 OPTIONAL_FILE,

@@ -182,7 +182,10 @@ final class PostgresSettingsList {
                                         MAPPING,
                                         "PostgreSQL configuration parameters."),
                                 both("postgresql.pg_hba", LISTING, "Lines of pg_hba.conf."),
-                                both("postgresql.pg_ident", LISTING, "Lines of pg_ident.conf."),
+                                both(
+                                        "postgresql.pg_ident",
+                                        LISTING,
+                                        "Lines of pg_ident.conf. The mapping `tamada_agent` is kept while a rule in pg_hba.conf names it."),
                                 both(
                                         "postgresql.pg_hosts",
                                         LISTING,

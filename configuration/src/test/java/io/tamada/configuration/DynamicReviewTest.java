@@ -150,7 +150,7 @@ class DynamicReviewTest {
     }
 
     @Test
-    void aFirstConfigurationThatNoMemberCouldReadIsRefused() {
+    void aFirstConfigurationThatNoMemberCouldReadFailsValidation() {
         Findings findings = new Findings();
         String text = "bootstrap: {dcs: {own: [" + "1,".repeat(70_000) + "1]}}";
 
@@ -163,7 +163,7 @@ class DynamicReviewTest {
         assertThat(findings.all())
                 .filteredOn(finding -> finding.path().equals("bootstrap.dcs"))
                 .extracting(Finding::severity)
-                .contains(Finding.Severity.REFUSED);
+                .containsExactly(Finding.Severity.INVALID);
     }
 
     @Test
