@@ -60,7 +60,7 @@ public final class ConfigSecrets {
                 secrets.add(text.substring(start, end));
                 start = end + parts[i].length();
             }
-            return secrets;
+            return List.copyOf(secrets);
         }
 
         /// Returns the text with these secrets. It stays masked if their number differs.
