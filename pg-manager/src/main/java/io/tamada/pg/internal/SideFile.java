@@ -49,13 +49,13 @@ public enum SideFile {
             "patroni.dynamic.json.restored",
             "DynamicCopy",
             new Fates(COPIED, COPIED, COPIED, KEPT),
-            "The dynamic configuration of the backup from which the cluster was last [restored](../recovery.md#restore-the-whole-cluster). It is never applied, and can hold secrets."),
+            "The dynamic configuration of the backup from which the cluster was last [restored](../recovery.md#restore-the-whole-cluster). It is never applied. It can hold secrets; one that is later changed or removed is masked in it."),
     CONFIGURATION_HISTORY(
             INSIDE,
             "tamada.config.history",
             "DynamicCache",
             new Fates(COPIED, COPIED, COPIED, KEPT),
-            "The latest changes of the dynamic configuration. It can hold secrets."),
+            "The latest changes of the dynamic configuration, with their secrets masked."),
     LINEAGE(
             INSIDE,
             "tamada.history",
