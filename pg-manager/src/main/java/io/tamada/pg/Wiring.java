@@ -423,6 +423,7 @@ final class Wiring {
         return new Probes(
                 time,
                 data,
+                control,
                 session,
                 ordered,
                 target,

@@ -1,6 +1,7 @@
 package io.tamada.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
@@ -176,6 +177,31 @@ class ServerCareTest extends ServerFixture {
                 two.await("the end", s -> s instanceof Standby b && !b.isReplayingOwn());
         assertThat(((Standby) ready).position()).isGreaterThanOrEqualTo(written);
         assertThat(two.manager.facts().delaysReplay()).isFalse();
+    }
+
+    @Test
+    void aDelayedStandbyTellsAPauseForAParameterFromThatOfAnOperator() {
+        TestServer one = server("one");
+        TestServer two =
+                server("two", Map.of("recovery_conf", Map.of("recovery_min_apply_delay", "1ms")));
+        one.bootstrap(two);
+        assumeTrue(Integer.parseInt(one.sql("SHOW server_version_num")) >= 140_000);
+        two.sql("SELECT pg_wal_replay_pause()");
+        two.await("the pause", s -> s instanceof Standby b && b.replayPaused());
+        assertThat(two.manager.facts().delaysReplay()).isTrue();
+        two.sql("SELECT pg_wal_replay_resume()");
+
+        one.section.put("parameters", parameters(Map.of("max_connections", 150)));
+        one.manager.settings(one.settings());
+        one.configure(Map.of());
+        one.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
+
+        two.await(
+                "the pause for max_connections",
+                s ->
+                        s instanceof Standby b
+                                && b.replayPaused()
+                                && !two.manager.facts().delaysReplay());
     }
 
     @Test

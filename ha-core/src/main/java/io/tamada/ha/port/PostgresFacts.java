@@ -153,7 +153,8 @@ public final class PostgresFacts {
     }
 
     /// Whether the server has a `recovery_min_apply_delay`. The agent does not end a pause of such
-    /// a standby's replay.
+    /// a standby's replay. False while PostgreSQL itself has paused it, because a parameter is
+    /// lower than on the primary.
     public boolean delaysReplay() {
         return delaysReplay;
     }

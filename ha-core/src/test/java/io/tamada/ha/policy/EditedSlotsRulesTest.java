@@ -100,7 +100,7 @@ class EditedSlotsRulesTest {
                 .containsEntry("feed", new SlotPlan.Wanted(ACTUAL, Lsn.of(500), true));
         assertThat(Problems.of(primary.observation(), turn.memory()))
                 .asString()
-                .contains("replication_slots_differ", "feed (database shop, plugin pgoutput)");
+                .contains("replication_slots_differ", "feed has database shop and plugin pgoutput");
     }
 
     @ParameterizedTest

@@ -94,8 +94,8 @@ public enum Action {
             "it is not required, is physical but defined as logical, is an invalidated or outdated copy, or belongs to an absent member while disk space or slots run out"),
     DROP_STUCK_SLOT(
             InPause.ALLOWED,
-            "drop a replication slot that cannot be advanced",
-            "no consumer uses it on this server, and a new slot or copy replaces it"),
+            "drop an unusable replication slot",
+            "it is invalidated or cannot be advanced, and a new slot or copy replaces it"),
     END_SLOT_SENDER(
             InPause.WITHHELD,
             "end a WAL sender",

@@ -129,7 +129,7 @@ public final class Cloning {
             String problem = methods.fill(source, baseBackupOnly, replacement, progress);
             if (problem != null) {
                 store.releaseHostFiles();
-                return new TaskResult.Failed(problem, true);
+                return new TaskResult.Failed(store.withKeptFiles(problem), true);
             }
             finish(replacement);
             return TaskResult.success();
@@ -156,7 +156,7 @@ public final class Cloning {
         }
         ServerAddress address = methods.address(source);
         if (address != null) {
-            diverged.makeRoomForRepair(address);
+            diverged.makeRoomForClone(address);
         }
         String obstacle = obstacle();
         return obstacle != null ? obstacle : methods.refusal(source, baseBackupOnly);

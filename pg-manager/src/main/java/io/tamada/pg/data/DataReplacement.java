@@ -125,8 +125,7 @@ public final class DataReplacement {
         return intent;
     }
 
-    /// For a requested replacement, which does not spare a cluster that is found in the directory
-    /// of an interrupted clone.
+    /// Deletes the content even if it has a control file, because reinit was requested.
     public void deletesAnyCluster() {
         spares = false;
     }
@@ -138,10 +137,6 @@ public final class DataReplacement {
         checked.add(wal);
         checked.add(tablespaces);
         startInPlace();
-        if (spares) {
-            store.moveClusterAside(intent);
-            spares = false;
-        }
         store.empty(intent, checked, why);
         vacant = empty(Stream.concat(tablespaces.stream(), intent.tablespaceLinks().stream()));
         intent =
@@ -151,9 +146,14 @@ public final class DataReplacement {
         store.begin(intent);
     }
 
-    /// For a method that updates the existing files.
+    /// For a method that updates the existing files, unless they may be an operator's data.
     public void startInPlace() throws IOException {
         checked.verify();
+        if (spares) {
+            // The new record would cover their control file.
+            store.moveClusterAside(intent);
+            spares = false;
+        }
         store.begin(intent);
     }
 

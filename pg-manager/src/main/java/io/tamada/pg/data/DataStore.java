@@ -12,6 +12,7 @@ import io.tamada.pg.action.Actions;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
+import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.CheckedDirectories;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.DataWriters;
@@ -22,7 +23,6 @@ import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -59,9 +59,6 @@ public final class DataStore {
     private final HostFiles hostFiles;
     private final Set<String> firstLocation;
     private volatile boolean copy;
-
-    /// The control file of the last copy that a method of this agent has completed.
-    private volatile @Nullable ByteBuffer ownControl;
 
     /// @param settings returns the current settings, whose data directory never changes
     public DataStore(
@@ -303,7 +300,7 @@ public final class DataStore {
             }
             return null;
         } catch (IOException e) {
-            return "could not save the certificates and keys of this host (%s): free some space"
+            return "could not save the certificates and keys of this host (%s): make one of these locations writable, or free space there"
                     .formatted(Errors.text(e));
         }
     }
@@ -340,8 +337,9 @@ public final class DataStore {
     /// An operator may have copied a cluster into the directory of an interrupted clone or
     /// bootstrap. Those rarely leave a control file, which most tools write last.
     private boolean mayHaveOperatorsData() throws IOException {
-        ByteBuffer found = state() instanceof DataState.Filling ? ControlFile.bytes(data) : null;
-        return found != null && !found.equals(ownControl);
+        return state() instanceof DataState.Filling
+                && ControlFile.bytes(data) != null
+                && !intents.coversControlFile();
     }
 
     /// Moves that data aside, with what the intent covers outside the directory.
@@ -350,7 +348,16 @@ public final class DataStore {
                 actions.perform(
                         Action.SET_FILES_ASIDE,
                         "the directory of an interrupted clone or bootstrap has a control file, so it may hold an operator's data",
-                        () -> new Leftovers(data, intent).moveClusterAside());
+                        () -> new Leftovers(data, intent).moveClusterAside(intents.file()));
+    }
+
+    /// Adds to the problem of a clone that files which were moved aside still take up space.
+    public String withKeptFiles(String problem) {
+        Path kept = SideFile.IN_THE_WAY.of(Mounts.target(data.root()));
+        return Files.isDirectory(kept)
+                ? "%s; if the disk is full, move or delete the files that were set aside in %s"
+                        .formatted(problem, kept)
+                : problem;
     }
 
     private Intent intent(Intent.Kind kind) throws IOException, InterruptedException {
@@ -454,10 +461,13 @@ public final class DataStore {
         deleteInherited(DataDirectory.UNFINISHED);
     }
 
-    /// Notes that a method has succeeded. If a later step fails, the next attempt deletes this
-    /// copy.
+    /// Notes that a method has succeeded. If a later step fails or the agent stops, the next
+    /// attempt deletes this copy.
     public void copyComplete() throws IOException {
-        ownControl = ControlFile.bytes(data);
+        Intent recorded = intents.read();
+        if (recorded != null) {
+            intents.write(recorded);
+        }
     }
 
     /// Moves the WAL to the volume that the replaced data used, unless the method has already done
@@ -481,7 +491,6 @@ public final class DataStore {
         mark.set();
         sync();
         intents.delete();
-        ownControl = null;
         creation.hasCreated(replacement.intent());
     }
 

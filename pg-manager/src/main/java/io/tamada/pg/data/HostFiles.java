@@ -66,7 +66,7 @@ final class HostFiles {
     }
 
     private SidePlaces places() {
-        return SidePlaces.of(SideFile.HOST_FILES, settings.get());
+        return SidePlaces.ofIrreplaceable(SideFile.HOST_FILES, settings.get());
     }
 
     private static Path incomplete(Path place) {

@@ -2,6 +2,7 @@ package io.tamada.pg.data;
 
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.storage.DurableFiles;
+import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Mounts;
@@ -12,6 +13,7 @@ import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,7 +61,7 @@ final class IntentFile {
         Files.deleteIfExists(SideFile.OLD_INTENT.of(data.root()));
     }
 
-    /// Returns when the record is durable.
+    /// Returns when the record is durable. It covers the control file that the directory has now.
     ///
     /// @throws IOException if no place is writable; the operation must not start then
     void write(Intent intent) throws IOException {
@@ -68,6 +71,7 @@ final class IntentFile {
         p.setProperty("timeline", Integer.toString(intent.timeline()));
         p.setProperty("inode", inode());
         p.setProperty("boot", OsProcess.bootId());
+        p.setProperty("control", controlFileHash());
         intent.walDirectories().forEach(path -> p.setProperty("wal." + p.size(), path.toString()));
         intent.tablespaces()
                 .forEach(path -> p.setProperty("tablespace." + p.size(), path.toString()));
@@ -83,6 +87,40 @@ final class IntentFile {
                         + ". Delete this file if you replace that data by hand.");
         write(SideFile.INTENT, text.toString());
         methodEnded();
+    }
+
+    /// Returns where the record is, or else its usual place.
+    Path file() throws IOException {
+        for (Path file : places(SideFile.INTENT)) {
+            if (RuntimeFiles.isOwn(file)) {
+                return file;
+            }
+        }
+        return SideFile.INTENT.of(data.root());
+    }
+
+    /// Whether the control file is the one that the directory had when the record was written.
+    boolean coversControlFile() throws IOException {
+        String hash = controlFileHash();
+        Path file = file();
+        return !hash.isEmpty()
+                && Files.exists(file)
+                && hash.equals(load(file).getProperty("control"));
+    }
+
+    /// Returns an empty string if the file is missing or unreadable.
+    private String controlFileHash() {
+        try {
+            ByteBuffer content = ControlFile.bytes(data);
+            if (content == null) {
+                return "";
+            }
+            byte[] bytes = new byte[content.remaining()];
+            content.get(bytes);
+            return UUID.nameUUIDFromBytes(bytes).toString();
+        } catch (IOException _) {
+            return "";
+        }
     }
 
     /// Notes that a user's method runs, until the next change of the intent. It may replace the
@@ -131,8 +169,12 @@ final class IntentFile {
     private void write(SideFile file, String text) throws IOException {
         SidePlaces places = SidePlaces.of(file, settings.get());
         Path written = places.write(place -> write(place, text));
-        // An earlier record in another place would hide this one.
-        delete(places.all().stream().filter(place -> !place.equals(written)).toList());
+        // An earlier record in another place would hide this one. Two places may name one file.
+        for (Path place : places.all()) {
+            if (Files.exists(place) && !Files.isSameFile(place, written)) {
+                delete(List.of(place));
+            }
+        }
     }
 
     private static void write(Path file, String text) throws IOException {
@@ -175,9 +217,14 @@ final class IntentFile {
         return null;
     }
 
-    private @Nullable Intent read(Path file) throws IOException {
+    private static Properties load(Path file) throws IOException {
         Properties p = new Properties();
         p.load(new StringReader(Input.stored(file)));
+        return p;
+    }
+
+    private @Nullable Intent read(Path file) throws IOException {
+        Properties p = load(file);
         Intent intent =
                 new Intent(
                         Intent.Kind.valueOf(p.getProperty("operation", "")),

@@ -40,15 +40,18 @@ record Leftovers(DataDirectory data, Intent intent) {
 
     /// Moves the content of the data directory aside, and what the intent covers outside it.
     ///
+    /// @param record the file of the intent
     /// @return the directory that has the data now
-    List<String> moveClusterAside() throws IOException {
+    List<String> moveClusterAside(Path record) throws IOException {
         Path real = Mounts.target(data.root());
         // A copy to another volume may fill that, and may end with the container.
         if (!hasWritableParent(real) || !Mounts.shareVolume(real, real.resolveSibling("."))) {
             throw new IOException(
                     data.root()
                             + " has a control file after an interrupted clone or bootstrap, and its files cannot be moved aside:"
-                            + " run tamadactl reinit to delete them, or delete the intent record to use them");
+                            + " run tamadactl reinit to delete them, or delete "
+                            + record
+                            + " to use them");
         }
         Map<String, Path> links = data.links();
         Map<Path, Path> moved = new HashMap<>();

@@ -37,6 +37,20 @@ public record SidePlaces(DataDirectory data, List<Path> all) {
                         .toList());
     }
 
+    /// Returns the same places for files that cannot be made again. The password file comes last,
+    /// because it is often in `/tmp`, which a reboot may empty.
+    static SidePlaces ofIrreplaceable(SideFile file, ServerSettings settings) {
+        DataDirectory data = new DataDirectory(settings.dataDir);
+        return new SidePlaces(
+                data,
+                Stream.of(
+                                file.of(data.root()),
+                                inHome(file, settings),
+                                besidePasswordFile(file, settings))
+                        .distinct()
+                        .toList());
+    }
+
     /// Returns the places for a large file that may stay for weeks. The password file comes last,
     /// because it is often in `/tmp`.
     public static SidePlaces ofLarge(SideFile file, ServerSettings settings) {
@@ -90,6 +104,7 @@ public record SidePlaces(DataDirectory data, List<Path> all) {
                 problems.add(place + " (" + Errors.text(e) + ")");
             }
         }
-        throw new IOException("no place can be written: " + String.join(", ", problems));
+        throw new IOException(
+                "could not write to any of these locations: " + String.join(", ", problems));
     }
 }

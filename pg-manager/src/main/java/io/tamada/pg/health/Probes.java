@@ -10,6 +10,7 @@ import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.sql.KeptSession;
@@ -40,17 +41,20 @@ public final class Probes {
     private final StandbyWatch standbys;
     private final ServerReadBack readBack;
     private final PositionProbe positions;
+    private final ParameterPause parameterPause;
     private final ReplayTime replay = new ReplayTime();
 
     private volatile boolean isPrimary;
     private volatile boolean refusesQueries;
     private volatile boolean walGap;
+    private volatile boolean delaysReplay;
     private volatile @Nullable Lsn redo;
     private volatile @Nullable WalShortage walShortage;
 
     public Probes(
             TimeSource time,
             DataDirectory data,
+            ControlFile control,
             KeptSession sql,
             OrderedSettings ordered,
             TargetTimeline target,
@@ -74,6 +78,7 @@ public final class Probes {
         this.standbys = standbys;
         this.readBack = readBack;
         positions = new PositionProbe(data, sql);
+        parameterPause = new ParameterPause(control, sql);
     }
 
     public Look look(Deadline by) throws InterruptedException {
@@ -84,6 +89,8 @@ public final class Probes {
         LocalPostgres seen = target.checked(byFiles == null ? asked : byFiles);
         isPrimary = seen instanceof LocalPostgres.Primary;
         walGap = target.hasGap(seen);
+        boolean paused = asked instanceof LocalPostgres.Standby standby && standby.replayPaused();
+        delaysReplay = answers.delaysReplay() && !(paused && parameterPause.isInEffect(by));
         if (answers.takeReload()) {
             health.reloaded();
             readBack.reloaded();
@@ -130,7 +137,7 @@ public final class Probes {
                 .asynchronousDefaults(answers.hasAsynchronousDefaults())
                 .slotsAhead(answers.slotsAhead())
                 .recoveryConflict(answers.hasRecoveryConflict())
-                .delaysReplay(answers.delaysReplay())
+                .delaysReplay(delaysReplay)
                 .redo(redo)
                 .walGap(walGap)
                 .walShortage(walShortage)

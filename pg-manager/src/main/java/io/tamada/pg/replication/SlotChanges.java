@@ -97,7 +97,11 @@ public final class SlotChanges {
         Reason reason = whyWrong(name, wanted, slot);
         if (reason == null) {
             if (wanted != null && !isOfKind(wanted, slot) && !isIgnored(name, slot)) {
-                steps.add(new SlotStep.Report(name, "another logical slot has the name " + name));
+                steps.add(
+                        new SlotStep.Report(
+                                name,
+                                "slot %s cannot be created, because a logical slot with that name exists"
+                                        .formatted(name)));
             }
             return;
         }

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Saves the WAL of the commits that a rewind or a clone is about to discard, and raises an alarm
@@ -99,7 +100,8 @@ public final class DivergedWal {
 
     /// Finds the commits of the stopped server that the source lacks, logs them and saves them.
     ///
-    /// @param diverged whether the WAL is known to have diverged
+    /// @param diverged whether the WAL is known to have diverged, as before a rewind; otherwise a
+    ///   clone follows
     /// @return what was found; null if there is no WAL after a divergence point
     /// @throws IOException if acknowledged commits could be erased; the data must be kept then
     public @Nullable String save(ServerAddress address, boolean diverged)
@@ -135,7 +137,9 @@ public final class DivergedWal {
                     }
                     boolean acknowledged =
                             mayBeAcknowledged(wal, fork) || areTooManyToWait(commits, read);
-                    return keep(commits, acknowledged, roomForRepair(address));
+                    ToLongFunction<RepairSpace> need =
+                            diverged ? RepairSpace::expected : RepairSpace::expectedForClone;
+                    return keep(commits, acknowledged, room(address, need));
                 }
             }
         }
@@ -247,10 +251,19 @@ public final class DivergedWal {
         return control == null || commits.count() > control.maxConnections();
     }
 
-    /// Deletes the optional copies of earlier repairs that take room which this one needs.
-    public void makeRoomForRepair(ServerAddress address) {
+    /// Deletes the optional copies of earlier repairs that take room which the rewind needs.
+    void makeRoomForRewind(ServerAddress address) {
+        makeRoomFor(room(address, RepairSpace::expected));
+    }
+
+    /// Does the same for a clone.
+    public void makeRoomForClone(ServerAddress address) {
+        makeRoomFor(room(address, RepairSpace::expectedForClone));
+    }
+
+    private void makeRoomFor(SavedWal.Room repair) {
         try {
-            new SavedWal(settings.get(), store).makeRoomFor(roomForRepair(address));
+            new SavedWal(settings.get(), store).makeRoomFor(repair);
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -259,10 +272,10 @@ public final class DivergedWal {
         }
     }
 
-    private SavedWal.Room roomForRepair(ServerAddress address) {
+    private SavedWal.Room room(ServerAddress address, ToLongFunction<RepairSpace> need) {
         return path -> {
             try (RemoteSession session = source.asRewind(address, SourceContent.TIMEOUT)) {
-                return RepairSpace.on(path, data, new SourceContent(session)).expected();
+                return need.applyAsLong(RepairSpace.on(path, data, new SourceContent(session)));
             } catch (IOException | SQLException e) {
                 LOG.log(
                         System.Logger.Level.INFO,

@@ -62,6 +62,11 @@ record RepairSpace(long newWal, long oldWal, long tables, int major) {
         return Math.max(0, growth(Math.max(0, tables)));
     }
 
+    /// Returns the same for a clone, which does not copy the WAL that the source retains.
+    long expectedForClone() {
+        return Math.max(0, tables);
+    }
+
     private long growth(long ofTables) {
         long atTheEnd = newWal - oldWal + ofTables;
         return major >= 14 ? Math.max(atTheEnd, newWal - LAST_BATCH) : atTheEnd;

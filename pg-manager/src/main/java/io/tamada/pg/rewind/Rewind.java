@@ -97,7 +97,7 @@ public final class Rewind {
             return new TaskResult.Failed(
                     "the rewind role could not query the source: " + Sql.problem(e), true);
         }
-        diverged.makeRoomForRepair(address);
+        diverged.makeRoomForRewind(address);
         String obstacle = RewindObstacles.find(data, source, address);
         if (obstacle != null) {
             // A clone has checks of its own, and may work where a rewind cannot.

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -201,16 +202,32 @@ final class SavedWal {
         }
     }
 
-    /// Deletes the unconfirmed commits that take room which a repair needs, the oldest first.
+    /// Deletes the unconfirmed commits that take room which a repair needs, the oldest first. They
+    /// stay if the repair would not fit without them either.
     void makeRoomFor(Room repair) throws IOException {
         List<Path> copies = find(UNCONFIRMED);
         copies.sort(Comparator.comparingLong(directory -> directory.toFile().lastModified()));
         for (Path directory : copies) {
             long needed = repair.on(directory);
-            if (needed > 0 && directory.toFile().getUsableSpace() < needed + RESERVE_BYTES) {
+            long free = directory.toFile().getUsableSpace();
+            if (needed > 0
+                    && free < needed + RESERVE_BYTES
+                    && free + sizeOnVolumeOf(directory) >= needed) {
                 delete(directory, "a repair needs the room");
             }
         }
+    }
+
+    /// Returns the size of the unconfirmed commits that share a volume with this path.
+    private long sizeOnVolumeOf(Path path) throws IOException {
+        long total = 0;
+        Set<Path> counted = new HashSet<>();
+        for (Path directory : find(UNCONFIRMED)) {
+            if (Mounts.shareVolume(path, directory) && counted.add(directory.toRealPath())) {
+                total += size(DataDirectory.entries(directory));
+            }
+        }
+        return total;
     }
 
     private void delete(Path directory, String why) throws IOException {

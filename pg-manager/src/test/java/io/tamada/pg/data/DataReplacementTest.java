@@ -129,7 +129,7 @@ class DataReplacementTest {
             Path control = file("volume/data/global/pg_control");
 
             assertThatThrownBy(() -> start(Intent.Kind.CLONE))
-                    .hasMessageContaining("tamadactl reinit");
+                    .hasMessageContainingAll("tamadactl reinit", intents().file().toString());
             assertThat(control).exists();
 
             DataReplacement requested = site().store.plan(Intent.Kind.CLONE);
@@ -149,10 +149,27 @@ class DataReplacementTest {
         Path control = file("volume/data/global/pg_control");
         store.copyComplete();
 
-        store.plan(Intent.Kind.CLONE).start(List.of(), List.of(), "of a test");
+        start(Intent.Kind.CLONE);
 
         assertThat(control).doesNotExist();
         assertThat(folder.resolve("volume/data.kept")).doesNotExist();
+    }
+
+    @Test
+    void aMethodThatKeepsDataResumesOnItsOwnFilesButNotOnThoseOfAnOperator() throws Exception {
+        Path control = file("volume/data/global/pg_control");
+        site().store.plan(Intent.Kind.CLONE).startInPlace();
+        site().store.plan(Intent.Kind.CLONE).startInPlace();
+        assertThat(control).exists();
+        assertThat(site().store.withKeptFiles("it failed")).isEqualTo("it failed");
+
+        Files.writeString(control, "of an operator");
+        site().store.plan(Intent.Kind.CLONE).startInPlace();
+
+        assertThat(control).doesNotExist();
+        assertThat(folder.resolve("volume/data.kept/global/pg_control"))
+                .hasContent("of an operator");
+        assertThat(site().store.withKeptFiles("it failed")).contains("it failed", "data.kept");
     }
 
     @Test

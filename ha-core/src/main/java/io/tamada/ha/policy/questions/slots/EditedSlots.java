@@ -64,17 +64,16 @@ public final class EditedSlots {
         String slots =
                 differing(seen).entrySet().stream()
                         .map(slot ->
-                                "%s (database %s, plugin %s)"
+                                "logical slot %s has database %s and plugin %s, but its definition differs"
                                         .formatted(
                                                 slot.getKey(),
                                                 slot.getValue().database(),
                                                 slot.getValue().plugin()))
-                        .collect(Collectors.joining(", "));
+                        .collect(Collectors.joining("; "));
         return slots.isEmpty()
                 ? null
                 : AlarmCode.REPLICATION_SLOTS_DIFFER.problem(
-                        "these logical slots differ from their definition, and are kept but not copied: "
-                                + slots,
+                        slots + "; such a slot is kept, and no new copies are made",
                         "correct the definition; to replace a slot and give up its position, remove it from slots, and declare it again when it is gone");
     }
 }

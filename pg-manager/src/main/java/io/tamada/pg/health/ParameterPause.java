@@ -1,0 +1,36 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.time.Deadline;
+import io.tamada.pg.format.ControlFile;
+import io.tamada.pg.internal.ControlledParameter;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.Sql;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.stream.Collectors;
+
+/// Recognizes the pause that PostgreSQL 14 and later begins when a parameter is lower than on the
+/// primary. The server writes the primary's value to the control file before it pauses.
+record ParameterPause(ControlFile control, KeptSession sql) {
+
+    /// Returns false if that is not known in time.
+    boolean isInEffect(Deadline by) throws InterruptedException {
+        try {
+            ControlFile.Read read = control.readAll(by.remaining());
+            return read != null && "t".equals(sql.one(by.remaining(), anyIsLower(read)));
+        } catch (IOException | SQLException _) {
+            return false;
+        }
+    }
+
+    private static String anyIsLower(ControlFile.Read read) {
+        return ControlledParameter.IN_CONTROL_FILE.entrySet().stream()
+                .map(limit ->
+                        "current_setting(%s)::int < %s::int"
+                                .formatted(
+                                        Sql.literal(limit.getValue().parameter),
+                                        Sql.literal(
+                                                read.values().getOrDefault(limit.getKey(), "0"))))
+                .collect(Collectors.joining(" OR ", "SELECT ", ""));
+    }
+}
