@@ -433,7 +433,7 @@ class DivergedWalTest {
         assertThat(one.run(rewind())).asString().contains("does not fit");
         assertThat(save(LOSSLESS)).contains("probably still waiting", "their WAL is not saved");
 
-        assertThat(earlier.getParent().toFile().list()).containsExactly(earlier.toFile().getName());
+        assertThat(saved()).containsExactly(earlier);
     }
 
     /// The agent counts the source's segments by their names.
