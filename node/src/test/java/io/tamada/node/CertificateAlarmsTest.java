@@ -1,5 +1,6 @@
 package io.tamada.node;
 
+import io.tamada.ha.time.SystemTime;
 import io.tamada.testkit.internal.ShelfConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.configuration.ConfigurationReader;
@@ -11,7 +12,6 @@ import io.tamada.testkit.Certificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +36,7 @@ class CertificateAlarmsTest {
         authority = Certificates.authority(directory.resolve("tls"));
         valid = authority.sign("valid", "127.0.0.1");
         expired = authority.signExpired("expired");
-        time.setWall(Instant.now());
+        time.setWall(new SystemTime().wall());
     }
 
     private List<String> alarms(String yaml) {
@@ -90,7 +90,7 @@ class CertificateAlarmsTest {
         assertThat(alarms(yaml)).isEmpty();
 
         // These certificates are valid for ten days.
-        time.setWall(Instant.now().plus(Duration.ofDays(9).plusHours(6)));
+        time.setWall(new SystemTime().wall().plus(Duration.ofDays(9).plusHours(6)));
         assertThat(alarms(yaml))
                 .satisfiesExactly(
                         own ->
