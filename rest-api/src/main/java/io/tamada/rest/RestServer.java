@@ -62,14 +62,9 @@ public final class RestServer implements AutoCloseable {
         this.settings = settings;
         this.lookUps = PlatformThreads.pool("rest-names");
         this.names = new HostNames(node.time(), lookUps);
-        this.senders =
-                new Senders(
-                        node,
-                        program,
-                        new Insiders(node, names, lookUps),
-                        settings.limits().bodyBytesMax());
+        this.senders = new Senders(node, program, new Insiders(node, names, lookUps));
         this.rateLimiter = new AuthRateLimiter(node.time());
-        this.routes = new Routes(node, settings, program);
+        this.routes = new Routes(node, program);
         this.admission = new Admission(settings.limits().bodyBytesMax());
         this.authorization = authorization(settings, transition);
         this.tlsOptional = transition.tlsOptional();

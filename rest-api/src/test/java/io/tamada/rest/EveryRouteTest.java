@@ -21,8 +21,7 @@ class EveryRouteTest {
     private static final String BODY = "{\"leader\": \"pg0\", \"candidate\": \"pg1\"}";
 
     private final FakeNode node = new FakeNode();
-    private final Routes routes =
-            new Routes(node, RestSettings.on(new HostPort("127.0.0.1", 0)), () -> {});
+    private final Routes routes = new Routes(node, () -> {});
 
     @AfterEach
     void close() {

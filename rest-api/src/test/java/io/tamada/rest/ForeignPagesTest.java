@@ -82,8 +82,7 @@ class ForeignPagesTest {
     void everyChangeIsGuardedAndNoReadIs() throws IOException {
         String foreign = "Host: 10.0.0.1:8008; Origin: http://evil.example";
         try (RestServer server = server(Map.of());
-                Routes routes =
-                        new Routes(node, RestSettings.on(new HostPort("127.0.0.1", 0)), () -> {})) {
+                Routes routes = new Routes(node, () -> {})) {
             for (Routes.Described route : routes.described()) {
                 if (!route.method().equals("GET")) {
                     String path = route.path().replace("{name}", "pg0");

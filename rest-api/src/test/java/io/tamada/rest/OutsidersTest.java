@@ -128,7 +128,7 @@ class OutsidersTest {
     @Test
     void anOutsiderChangesNothingAndReadsNoConfiguration() {
         String body = "{\"name\": \"x\", \"ttl\": 5, \"group\": 1}";
-        try (Routes routes = new Routes(node, RestSettings.of(section(Map.of())), coordinator)) {
+        try (Routes routes = new Routes(node, coordinator)) {
             assertThat(routes.described())
                     .filteredOn(route -> !route.method().equals("GET"))
                     .isNotEmpty()

@@ -54,21 +54,20 @@ final class Bodies {
     }
 
     /// Reads a body that must be a non-empty JSON object.
-    static Body required(Request request, int bytesMax) {
-        return read(request, bytesMax, false);
+    static Body required(Request request) {
+        return read(request, false);
     }
 
     /// Reads an optional body. A missing or empty body is treated as `{}`.
-    static Body optional(Request request, int bytesMax) {
-        return read(request, bytesMax, true);
+    static Body optional(Request request) {
+        return read(request, true);
     }
 
-    private static Body read(Request request, int bytesMax, boolean optional) {
-        return switch (request.body().read(bytesMax)) {
+    private static Body read(Request request, boolean optional) {
+        return switch (request.received()) {
             case Request.Read.Absent() ->
                     optional ? new Body.Given(Map.of()) : bad(411, "Content-Length is missing");
-            case Request.Read.TooLong() ->
-                    bad(413, "The request body exceeds " + bytesMax + " bytes");
+            case Request.Read.TooLong() -> bad(413, "The request body is too large");
             case Request.Read.NoRoom() -> new Body.Bad(Response.busy());
             case Request.Read.Broken(String problem) ->
                     bad(400, "Cannot read the request body: " + problem);

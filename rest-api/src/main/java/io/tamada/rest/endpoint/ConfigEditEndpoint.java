@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param ownCheck this member's `POST /config-check`
 record ConfigEditEndpoint(
-        HaNode node, StoreCommands store, ConfigEndpoint config, Endpoint ownCheck, int bytesMax) {
+        HaNode node, StoreCommands store, ConfigEndpoint config, Endpoint ownCheck) {
 
     private static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(30);
 
@@ -51,7 +51,7 @@ record ConfigEditEndpoint(
     }
 
     Response post(Request request) throws InterruptedException {
-        return switch (Bodies.required(request, bytesMax)) {
+        return switch (Bodies.required(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body)
                     when !(body.get("before") instanceof Map && body.get("after") instanceof Map)

@@ -44,15 +44,13 @@ public final class ConfigEndpoint {
 
     private final HaNode node;
     private final StoreCommands store;
-    private final int bytesMax;
 
     /// A change holds several copies of the configuration, which can have megabytes.
     private final ReentrantLock changing = new ReentrantLock(true);
 
-    ConfigEndpoint(HaNode node, StoreCommands store, int bytesMax) {
+    ConfigEndpoint(HaNode node, StoreCommands store) {
         this.node = node;
         this.store = store;
-        this.bytesMax = bytesMax;
     }
 
     Response get(Request request) {
@@ -76,7 +74,7 @@ public final class ConfigEndpoint {
     /// Applies a deep merge in which null deletes a key. After a concurrent change, it is applied
     /// to the new configuration.
     Response patch(Request request) throws InterruptedException {
-        return switch (Bodies.required(request, bytesMax)) {
+        return switch (Bodies.required(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var patch) ->
                     inTurn(request, _ -> patch(request, ConfigDocument.of(patch)));
@@ -151,7 +149,7 @@ public final class ConfigEndpoint {
 
     /// Replaces the whole configuration unconditionally.
     Response put(Request request) throws InterruptedException {
-        return switch (Bodies.required(request, bytesMax)) {
+        return switch (Bodies.required(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) ->
                     inTurn(request, _ -> put(request, ConfigDocument.of(body)));

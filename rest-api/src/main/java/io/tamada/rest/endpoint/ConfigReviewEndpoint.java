@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /// Checks a dynamic configuration on this member, and serves the earlier ones.
-record ConfigReviewEndpoint(HostProgram program, int bytesMax) {
+record ConfigReviewEndpoint(HostProgram program) {
 
     private static final String NO_SERVICE =
             "The application that hosts this member does not support this request.";
@@ -54,7 +54,7 @@ record ConfigReviewEndpoint(HostProgram program, int bytesMax) {
 
     Response check(Request request) throws InterruptedException {
         ConfigService service = program.configService().orElse(null);
-        return switch (Bodies.optional(request, bytesMax)) {
+        return switch (Bodies.optional(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) ->
                     service == null
@@ -131,7 +131,7 @@ record ConfigReviewEndpoint(HostProgram program, int bytesMax) {
     }
 
     Response previous(Request request) {
-        return switch (Bodies.required(request, bytesMax)) {
+        return switch (Bodies.required(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var fields) -> {
                 ConfigDocument body = ConfigDocument.of(fields);

@@ -25,11 +25,9 @@ final class FailsafeEndpoint {
     private static final long SECONDS_MAX = 1_000_000_000;
 
     private final HaNode node;
-    private final int bytesMax;
 
-    FailsafeEndpoint(HaNode node, int bytesMax) {
+    FailsafeEndpoint(HaNode node) {
         this.node = node;
-        this.bytesMax = bytesMax;
     }
 
     /// Returns the members whose consent is required. The DCS keeps the list when failsafe mode is
@@ -49,7 +47,7 @@ final class FailsafeEndpoint {
 
     /// Handles a primary's request for consent to keep running.
     Response post(Request request) {
-        return switch (Bodies.required(request, bytesMax)) {
+        return switch (Bodies.required(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) -> {
                 FailsafePing ping = ping(body);
@@ -66,7 +64,7 @@ final class FailsafeEndpoint {
 
     /// Handles a candidate's vote request.
     Response put(Request request) {
-        return switch (Bodies.required(request, bytesMax)) {
+        return switch (Bodies.required(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) -> {
                 MemberName name = name(body);

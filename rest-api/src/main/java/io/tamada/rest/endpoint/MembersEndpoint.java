@@ -26,13 +26,11 @@ final class MembersEndpoint {
     private final HaNode node;
 
     private final OperatorEndpoint operator;
-    private final int bytesMax;
 
-    MembersEndpoint(HaNode node, OperatorEndpoint operator, int bytesMax) {
+    MembersEndpoint(HaNode node, OperatorEndpoint operator) {
         this.node = node;
 
         this.operator = operator;
-        this.bytesMax = bytesMax;
     }
 
     /// @param here handles the action if the request names this member
@@ -76,11 +74,11 @@ final class MembersEndpoint {
         boolean reads = method.equals("GET");
         String body = null;
         if (!reads) {
-            switch (request.body().read(bytesMax)) {
+            switch (request.received()) {
                 case Request.Read.Absent() -> {}
                 case Request.Read.Complete(String text) -> body = text;
                 case Request.Read.TooLong() -> {
-                    return Response.text(413, "The request body exceeds " + bytesMax + " bytes");
+                    return Response.text(413, "The request body is too large");
                 }
                 case Request.Read.NoRoom() -> {
                     return Response.busy();

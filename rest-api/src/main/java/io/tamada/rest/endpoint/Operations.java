@@ -38,23 +38,21 @@ public final class Operations implements AutoCloseable {
     private record Result(int status, @Nullable String code, String text) {}
 
     private final TimeSource time;
-    private final int bytesMax;
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(PlatformThreads.factory("rest-operation"));
     private final Map<Long, Tracked> entries = new LinkedHashMap<>();
     private final MemoryPool bodies = new MemoryPool(BODIES_BYTES);
     private long last;
 
-    Operations(TimeSource time, int bytesMax) {
+    Operations(TimeSource time) {
         this.time = time;
-        this.bytesMax = bytesMax;
         // The ID of an earlier process must not name an operation of this one.
         last = time.wall().toEpochMilli();
     }
 
     /// Reads the request body, then starts the operation.
     Response begin(Endpoint endpoint, Request request) {
-        Request.Read body = request.body().read(bytesMax);
+        Request.Read body = request.received();
         MemoryPool.Share share = bodies.share();
         if (!share.growTo(Bodies.cost(body))) {
             return Response.busy();

@@ -36,23 +36,16 @@ final class OperatorEndpoint {
     private final StoreCommands store;
     private final HostProgram program;
     private final Operations operations;
-    private final int bytesMax;
 
-    OperatorEndpoint(
-            HaNode node,
-            StoreCommands store,
-            HostProgram program,
-            Operations operations,
-            int bytesMax) {
+    OperatorEndpoint(HaNode node, StoreCommands store, HostProgram program, Operations operations) {
         this.node = node;
         this.store = store;
         this.program = program;
         this.operations = operations;
-        this.bytesMax = bytesMax;
     }
 
     Response restart(Request request) throws InterruptedException {
-        return switch (Bodies.optional(request, bytesMax)) {
+        return switch (Bodies.optional(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) ->
                     switch (RestartRequests.parse(
@@ -114,7 +107,7 @@ final class OperatorEndpoint {
     }
 
     Response reinitialize(Request request) throws InterruptedException {
-        return switch (Bodies.optional(request, bytesMax)) {
+        return switch (Bodies.optional(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) -> {
                 Optional<Boolean> force = flag(body, "force");

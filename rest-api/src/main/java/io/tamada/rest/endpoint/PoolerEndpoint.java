@@ -7,12 +7,12 @@ import io.tamada.rest.http.Response;
 import java.time.Duration;
 
 /// `POST /pooler`: pauses or resumes this member's connection poolers at the leader's request.
-record PoolerEndpoint(HostProgram program, int bytesMax) {
+record PoolerEndpoint(HostProgram program) {
 
     private static final long SECONDS_MAX = 3600;
 
     Response post(Request request) throws InterruptedException {
-        return switch (Bodies.required(request, bytesMax)) {
+        return switch (Bodies.required(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) -> {
                 if ("pause".equals(body.get("action"))

@@ -23,14 +23,11 @@ final class RemoveMemberEndpoint {
     private final HaNode node;
     private final StoreCommands store;
     private final OperatorEndpoint operator;
-    private final int bytesMax;
 
-    RemoveMemberEndpoint(
-            HaNode node, StoreCommands store, OperatorEndpoint operator, int bytesMax) {
+    RemoveMemberEndpoint(HaNode node, StoreCommands store, OperatorEndpoint operator) {
         this.node = node;
         this.store = store;
         this.operator = operator;
-        this.bytesMax = bytesMax;
     }
 
     static Operation operation() {
@@ -46,7 +43,7 @@ final class RemoveMemberEndpoint {
     }
 
     Response post(Request request) throws InterruptedException {
-        return switch (Bodies.required(request, bytesMax)) {
+        return switch (Bodies.required(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) ->
                     body.get("member") instanceof String name

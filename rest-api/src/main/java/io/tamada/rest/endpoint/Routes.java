@@ -3,7 +3,6 @@ package io.tamada.rest.endpoint;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.rest.HostProgram;
-import io.tamada.rest.RestSettings;
 import io.tamada.rest.auth.Authorization.Guard;
 import io.tamada.rest.auth.OwnHost;
 import io.tamada.rest.http.Request;
@@ -62,17 +61,15 @@ public final class Routes implements AutoCloseable {
     private final RouteTable table = new RouteTable();
     private final List<Described> described = new ArrayList<>();
 
-    public Routes(HaNode node, RestSettings settings, HostProgram program) {
-        int bytesMax = settings.limits().bodyBytesMax();
+    public Routes(HaNode node, HostProgram program) {
         absent = new AbsentMembers(node);
         reads = new ReadEndpoints(node, program, absent);
         journal = new Turns(1, reads::journal);
         trend = new Trend(node);
-        operations = new Operations(node.time(), bytesMax);
+        operations = new Operations(node.time());
         StoreCommands store = new StoreCommands(node);
-        OperatorEndpoint operator =
-                new OperatorEndpoint(node, store, program, operations, bytesMax);
-        ConfigReviewEndpoint review = new ConfigReviewEndpoint(program, bytesMax);
+        OperatorEndpoint operator = new OperatorEndpoint(node, store, program, operations);
+        ConfigReviewEndpoint review = new ConfigReviewEndpoint(program);
         configCheck = new Turns(1, review::check);
         healthChecks();
         status(new EventsEndpoint(node));
@@ -84,13 +81,13 @@ public final class Routes implements AutoCloseable {
                 "/plan",
                 PlanEndpoint.operation(),
                 reads.current(reads.surveying(new PlanEndpoint(node, reads.survey())::get)));
-        ConfigEndpoint config = new ConfigEndpoint(node, store, bytesMax);
+        ConfigEndpoint config = new ConfigEndpoint(node, store);
         configuration(config);
         change(
                 "POST",
                 "/config-edit",
                 ConfigEditEndpoint.operation(),
-                new ConfigEditEndpoint(node, store, config, configCheck, bytesMax)::post);
+                new ConfigEditEndpoint(node, store, config, configCheck)::post);
         change("POST", "/config-check", ConfigReviewEndpoint.checkOperation(), configCheck);
         add(
                 "GET",
@@ -105,14 +102,14 @@ public final class Routes implements AutoCloseable {
                 "/config-previous",
                 ConfigReviewEndpoint.previousOperation(),
                 new Turns(1, review::previous));
-        leadership(new SwitchoverEndpoint(node, store, bytesMax));
+        leadership(new SwitchoverEndpoint(node, store));
         member(operator, program);
-        Endpoint removal = new RemoveMemberEndpoint(node, store, operator, bytesMax)::post;
+        Endpoint removal = new RemoveMemberEndpoint(node, store, operator)::post;
         change("POST", "/" + RemoveMemberEndpoint.PATH, RemoveMemberEndpoint.operation(), removal);
-        upgrade(new UpgradeEndpoint(program, bytesMax));
-        peers(new FailsafeEndpoint(node, bytesMax), program, bytesMax);
+        upgrade(new UpgradeEndpoint(program));
+        peers(new FailsafeEndpoint(node), program);
         wakeup(node);
-        otherMembers(node, operator, removal, program, bytesMax);
+        otherMembers(node, operator, removal, program);
         // A result has the protection of its command.
         add(
                 "GET",
@@ -408,7 +405,7 @@ public final class Routes implements AutoCloseable {
                 upgrade::post);
     }
 
-    private void peers(FailsafeEndpoint failsafe, HostProgram program, int bytesMax) {
+    private void peers(FailsafeEndpoint failsafe, HostProgram program) {
         read(
                 "/failsafe",
                 Operation.of(
@@ -465,7 +462,7 @@ public final class Routes implements AutoCloseable {
                                 409,
                                 "Transactions were still running after `pgbouncer.pause_timeout`.")
                         .answers(410, "This member no longer wants the pause."),
-                new PoolerEndpoint(program, bytesMax)::post);
+                new PoolerEndpoint(program)::post);
         for (String path : List.of("/citus", "/mpp")) {
             change(
                     "POST",
@@ -477,7 +474,7 @@ public final class Routes implements AutoCloseable {
                             .answers(200, "The event was received.")
                             .answers(400, "The body is not a JSON object."),
                     request ->
-                            switch (Bodies.required(request, bytesMax)) {
+                            switch (Bodies.required(request)) {
                                 case Bodies.Body.Bad(Response answer) -> answer;
                                 case Bodies.Body.Given(var event) -> {
                                     program.groupEvent(event);
@@ -489,11 +486,7 @@ public final class Routes implements AutoCloseable {
 
     /// Adds the routes that forward requests to other members.
     private void otherMembers(
-            HaNode node,
-            OperatorEndpoint operator,
-            Endpoint removal,
-            HostProgram program,
-            int bytesMax) {
+            HaNode node, OperatorEndpoint operator, Endpoint removal, HostProgram program) {
         Map<String, Endpoint> reading = Map.of("live", reads::live, "journal", journal);
         Map<String, Endpoint> ordering =
                 Map.of(
@@ -507,7 +500,7 @@ public final class Routes implements AutoCloseable {
                         configCheck,
                         RemoveMemberEndpoint.PATH,
                         removal);
-        MembersEndpoint members = new MembersEndpoint(node, operator, bytesMax);
+        MembersEndpoint members = new MembersEndpoint(node, operator);
         for (var entry : new TreeMap<>(reading).entrySet()) {
             String action = entry.getKey();
             Endpoint forwarding = members.forwarding(entry.getValue());

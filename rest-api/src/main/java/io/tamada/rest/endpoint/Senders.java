@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The source address alone would refuse real members, and a refused failsafe request stops the
 /// primary: NAT changes the address, and the other Citus groups have their own keys.
-public record Senders(HaNode node, HostProgram program, Insiders insiders, int bytesMax) {
+public record Senders(HaNode node, HostProgram program, Insiders insiders) {
 
     /// Returns the route with the check before its endpoint.
     public Routes.Route checking(Routes.Route route) {
         return new Routes.Route(
                 route.guard(),
                 request ->
-                        switch (Bodies.required(request, bytesMax)) {
+                        switch (Bodies.required(request)) {
                             case Bodies.Body.Bad(Response answer) -> answer;
                             case Bodies.Body.Given(var body) ->
                                     route.guard() == Guard.FAILSAFE

@@ -46,12 +46,10 @@ final class SwitchoverEndpoint {
 
     private final HaNode node;
     private final StoreCommands store;
-    private final int bytesMax;
 
-    SwitchoverEndpoint(HaNode node, StoreCommands store, int bytesMax) {
+    SwitchoverEndpoint(HaNode node, StoreCommands store) {
         this.node = node;
         this.store = store;
-        this.bytesMax = bytesMax;
     }
 
     Response switchover(Request request) throws InterruptedException {
@@ -63,7 +61,7 @@ final class SwitchoverEndpoint {
     }
 
     private Response post(Action action, Request request) throws InterruptedException {
-        return switch (Bodies.required(request, bytesMax)) {
+        return switch (Bodies.required(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) ->
                     switch (store.read()) {

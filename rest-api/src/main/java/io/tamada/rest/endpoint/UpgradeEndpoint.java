@@ -6,14 +6,14 @@ import io.tamada.rest.http.Response;
 import java.util.Map;
 
 /// `/upgrade`: what only this member's host can tell about a major upgrade.
-record UpgradeEndpoint(HostProgram program, int bytesMax) {
+record UpgradeEndpoint(HostProgram program) {
 
     Response get(Request request) throws InterruptedException {
         return answer(program.upgradeFacts());
     }
 
     Response post(Request request) throws InterruptedException {
-        return switch (Bodies.required(request, bytesMax)) {
+        return switch (Bodies.required(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) ->
                     body.get("bin_dir") instanceof String binDir && binDir.matches("/\\P{Cntrl}*")

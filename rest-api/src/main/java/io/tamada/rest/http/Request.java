@@ -39,10 +39,6 @@ public record Request(
     public interface Body {
         /// @param room asked for the new size in bytes before the body grows
         Read read(int bytesMax, LongPredicate room);
-
-        default Read read(int bytesMax) {
-            return read(bytesMax, _ -> true);
-        }
     }
 
     /// The result of reading a body.
@@ -65,6 +61,11 @@ public record Request(
     public Request {
         query = Map.copyOf(query);
         flags = Set.copyOf(flags);
+    }
+
+    /// Returns the body that was given to [#with]. The size limit was applied when it was read.
+    public Read received() {
+        return body.read(0, _ -> true);
     }
 
     /// Returns a copy with a body that has already been read.

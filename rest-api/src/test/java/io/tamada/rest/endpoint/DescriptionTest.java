@@ -99,8 +99,7 @@ class DescriptionTest {
             """;
 
     private final FakeNode node = new FakeNode();
-    private final Routes routes =
-            new Routes(node, RestSettings.on(new HostPort("127.0.0.1", 0)), () -> {});
+    private final Routes routes = new Routes(node, () -> {});
 
     @AfterEach
     void close() {
