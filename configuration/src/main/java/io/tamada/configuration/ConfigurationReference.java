@@ -82,7 +82,6 @@ public final class ConfigurationReference {
 
             Scalars are parsed as in PyYAML: `on`, `off`, `yes` and `no` are booleans,
             `0640` is octal, `1:30` is 90, and `4711e23` is a string. Quote a password that looks like a number or a boolean.
-            A boolean setting also accepts `of`, and any beginning of `true`, `yes`, `false` or `no`.
             A PostgreSQL user name or password must not contain a line break: no cluster is initialized with one, and an existing member warns.
             In an address, the port follows the last colon: `::1:5432` is `[::1]:5432`.
 

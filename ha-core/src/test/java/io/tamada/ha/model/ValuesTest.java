@@ -11,19 +11,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ValuesTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"on", "ON", "true", "True", "yes", "1", "t", "Tru", "y", "ye"})
+    @ValueSource(strings = {"on", "ON", "true", "True", "yes", "1"})
     void these_are_true(String text) {
         assertThat(Values.bool(text)).hasValue(true);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"off", "Off", "false", "NO", "0", "of", "f", "fals", "N"})
+    @ValueSource(strings = {"off", "Off", "false", "NO", "0"})
     void these_are_false(String text) {
         assertThat(Values.bool(text)).hasValue(false);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", " on", "o", "2", "null", "truee"})
+    @ValueSource(strings = {"", " on", "y", "t", "of", "N", "o", "2", "null", "truee"})
     void these_are_neither(String text) {
         assertThat(Values.bool(text)).isEmpty();
     }

@@ -46,16 +46,16 @@ public final class Values {
 
     private Values() {}
 
-    /// Parses a boolean as PostgreSQL does: `on`, `1`, any beginning of `true` or `yes`, and their
-    /// opposites, case-insensitive. Empty for any other value.
+    /// Parses `on`, `true`, `yes`, `1` and their opposites, case-insensitive; empty for any other
+    /// value. Abbreviations are not accepted, because members that run Patroni 5.0 or release 0.7.0
+    /// would read the same configuration differently.
     public static Optional<Boolean> bool(@Nullable Object value) {
         if (value instanceof Boolean b) {
             return Optional.of(b);
         }
         return switch (String.valueOf(value).toLowerCase(Locale.ROOT)) {
-            case "on", "t", "tr", "tru", "true", "y", "ye", "yes", "1" -> Optional.of(true);
-            case "of", "off", "f", "fa", "fal", "fals", "false", "n", "no", "0" ->
-                    Optional.of(false);
+            case "on", "true", "yes", "1" -> Optional.of(true);
+            case "off", "false", "no", "0" -> Optional.of(false);
             default -> Optional.empty();
         };
     }
