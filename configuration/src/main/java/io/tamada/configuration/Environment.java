@@ -28,7 +28,7 @@ public final class Environment {
     /// The variables of the launcher, and of the demo and the tests, which are not settings.
     private static final Pattern NO_SETTING =
             Pattern.compile(
-                    "TAMADA_(JAVA_OPTS|START_CACHE|HOME|NEW_BIN_DIR|SERVERS|RELEASES|TIER|(CHAOS|CHECK|SIMULATOR|TEST)_.*)");
+                    "TAMADA_(JAVA_OPTS|START_CACHE|HOME|NEW_BIN_DIR|SERVERS|RELEASES|PATRONI_SOURCE|TIER|(CHAOS|CHECK|SIMULATOR|TEST)_.*)");
 
     /// Kubernetes sets variables for every Service in every container. For example, a Service named
     /// `patroni-etcd` produces `PATRONI_ETCD_SERVICE_HOST` and `PATRONI_ETCD_PORT_2379_TCP`.

@@ -140,6 +140,7 @@ class EnvironmentTest {
                                 "PATRONI_DEMO_SERVICE_PORT_POSTGRESQL", "5432",
                                 "PATRONI_DEMO_PORT", "tcp://10.0.0.1:5432",
                                 "PATRONI_DEMO_PORT_5432_TCP_ADDR", "10.0.0.1",
+                                "TAMADA_PATRONI_SOURCE", "/src/patroni",
                                 "TAMADA_JAVA_OPTS", "-Xmx1g"));
 
         assertThat(findings.all())
