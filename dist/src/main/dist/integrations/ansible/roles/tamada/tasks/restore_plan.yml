@@ -28,7 +28,7 @@
 
 - name: Note the leader, and the host with the latest dynamic configuration
   ansible.builtin.set_fact:
-    tamada_last_leader: "{{ tamada_rows | selectattr('Role', 'equalto', 'Leader') | first | default({}) }}"
+    tamada_last_leader: "{{ tamada_rows | selectattr('Role', 'in', ['Leader', 'Promoted']) | first | default({}) }}"
     tamada_latest: >-
       {{ tamada_hosts | map('extract', hostvars) | selectattr('tamada_saved.stat.exists') | sort(attribute='tamada_saved.stat.mtime')
          | map(attribute='inventory_hostname') | last | default('') }}
