@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
-/// Sets up Citus in one database of a group's primary. Both ways can be repeated.
+/// Sets up Citus in one database of a group's primary. Both methods are idempotent.
 ///
 /// @param login the credentials for connections between servers in libpq format; null if none are
 ///   needed

@@ -111,7 +111,8 @@ final class ConfigWriter {
         installed = InstalledFiles.of(own);
     }
 
-    /// The setting may be meant for the version after an upgrade, so it raises no alarm before.
+    /// Before PostgreSQL 19 the setting only logs a warning, because it may have been set for a
+    /// coming upgrade.
     private void writeHosts(Content content) throws IOException {
         Content before = written;
         if (ServerConfig.hasHostsFile(content.version())) {

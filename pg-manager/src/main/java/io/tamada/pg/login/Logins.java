@@ -189,8 +189,7 @@ public final class Logins {
         return ToolLogin.to(clients, address, role, database);
     }
 
-    /// Returns the login of a user's script, which gets the connection string that Patroni would
-    /// pass.
+    /// Returns the login of a user's script, which gets no session options.
     public ToolLogin forScript(ServerAddress address, Credentials role, String database)
             throws IOException, InterruptedException {
         return ToolLogin.forScript(clients, address, role, database);
