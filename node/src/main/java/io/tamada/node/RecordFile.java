@@ -9,7 +9,9 @@ import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.internal.ClusterRecord;
+import io.tamada.ha.model.internal.StoredRecords;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.internal.RecordStorage;
@@ -28,7 +30,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the [ClusterRecord] in the data directory, on a thread of its own.
+/// Keeps the [StoredRecords] in the data directory, on a thread of its own.
 ///
 /// The file names its member. It is ignored under another scope or name, as after a clone or a
 /// rewind, and in a backup that a user has restored.
@@ -39,13 +41,16 @@ final class RecordFile implements RecordStorage, AutoCloseable {
     /// The interval for a record of which only the positions have changed, and after a failure.
     private static final long REFRESH_SECONDS = 60;
 
+    /// The field for [StoredRecords#learned]. Release 0.7.0 ignores it.
+    private static final String LEARNED = "learned";
+
     private final Path dataDir;
     private final Path file;
     private final String scope;
     private final MemberName name;
     private final boolean unfinished;
     private final Semaphore wakeUps = new Semaphore(0);
-    private volatile ClusterRecord latest = ClusterRecord.NONE;
+    private volatile StoredRecords latest = StoredRecords.NONE;
     private volatile boolean closed;
     private boolean failed;
 
@@ -60,29 +65,35 @@ final class RecordFile implements RecordStorage, AutoCloseable {
     }
 
     @Override
-    public ClusterRecord read() {
+    public StoredRecords read() {
         try {
             Map<String, @Nullable Object> all = Json.parseObject(Input.text(file));
             boolean own = scope.equals(all.get("scope")) && name.value().equals(all.get("name"));
             return own && !unfinished && !BackupLabel.isRestoredByUser(new DataDirectory(dataDir))
-                    ? RecordDocument.parse(all.get(RecordDocument.FIELD))
-                    : ClusterRecord.NONE;
+                    ? parse(all)
+                    : StoredRecords.NONE;
         } catch (NoSuchFileException _) {
-            return ClusterRecord.NONE;
+            return StoredRecords.NONE;
         } catch (IOException | JsonException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Ignoring {0} because it cannot be read: {1}",
                     file,
                     Errors.text(e));
-            return ClusterRecord.NONE;
+            return StoredRecords.NONE;
         }
     }
 
+    private static StoredRecords parse(Map<String, @Nullable Object> all) {
+        ClusterRecord own = RecordDocument.parse(all.get(RecordDocument.FIELD));
+        ClusterRecord learned = RecordDocument.parse(all.get(LEARNED));
+        return new StoredRecords(own, learned.equals(ClusterRecord.NONE) ? null : learned);
+    }
+
     @Override
-    public void keep(ClusterRecord record) {
-        boolean urgent = record.differsInSubstance(latest);
-        latest = record;
+    public void keep(StoredRecords records) {
+        boolean urgent = records.differsInSubstance(latest);
+        latest = records;
         if (urgent) {
             wakeUps.release();
         }
@@ -113,11 +124,17 @@ final class RecordFile implements RecordStorage, AutoCloseable {
     }
 
     private void write(HaStatus status) {
-        ClusterRecord record = latest;
         boolean mayBeReplaced = status.task() != null && !status.postgres().isUp();
-        if (mayBeReplaced
-                || status.systemId() == null
-                || !status.systemId().equals(record.systemId())
+        SystemId data = status.systemId();
+        if (!mayBeReplaced && data != null) {
+            write(data);
+        }
+    }
+
+    /// Writes the latest records, if they belong to this data.
+    void write(SystemId data) {
+        StoredRecords records = latest;
+        if (!data.equals(records.own().systemId())
                 || !Files.exists(dataDir.resolve("PG_VERSION"))
                 || ServerRecord.leadsElsewhere(dataDir)) {
             return;
@@ -125,7 +142,11 @@ final class RecordFile implements RecordStorage, AutoCloseable {
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("scope", scope);
         all.put("name", name.value());
-        all.put(RecordDocument.FIELD, RecordDocument.of(record));
+        all.put(RecordDocument.FIELD, RecordDocument.of(records.own()));
+        ClusterRecord learned = records.learned();
+        if (learned != null) {
+            all.put(LEARNED, RecordDocument.of(learned));
+        }
         try {
             boolean _ =
                     DurableFiles.write(

@@ -6,7 +6,9 @@ import io.tamada.dcs.Json;
 import io.tamada.dcs.peer.RecordDocument;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.internal.ClusterRecord;
+import io.tamada.ha.model.internal.StoredRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +38,7 @@ class RecordFileTest {
                 data.resolve("tamada.cluster"),
                 "{\"scope\":\"demo\",\"name\":\"a\",\"record\":" + record + "}");
         try (RecordFile file = new RecordFile(data, scope, MemberName.of(name), unfinished)) {
-            return file.read();
+            return file.read().own();
         }
     }
 
@@ -71,13 +73,36 @@ class RecordFileTest {
     @Test
     void namesWithoutAddressesSurviveARestart() throws IOException {
         MemberName b = MemberName.of("b");
-        ClusterRecord moved = read(RECORD, "demo", "a", false).at(b, "http://new:8008/patroni");
+        ClusterRecord moved = read(RECORD, "demo", "a", false).withoutAddresses();
 
         String stored = Json.compact(RecordDocument.of(moved));
 
         assertThat(stored).contains("\"members\":{},");
         assertThat(read(stored, "demo", "a", false).members())
                 .containsExactly(Map.entry(b, ClusterRecord.Address.UNKNOWN));
+    }
+
+    @Test
+    void whatWasLearnedIsStoredBesideTheOwnRecordAndIgnoredInACopy() throws IOException {
+        String later = RECORD.replace("\"timeline\":2", "\"timeline\":3");
+        StoredRecords both =
+                new StoredRecords(
+                        read(RECORD, "demo", "a", false), read(later, "demo", "a", false));
+        Files.createFile(data.resolve("PG_VERSION"));
+        try (RecordFile file = new RecordFile(data, "demo", MemberName.of("a"), false)) {
+            assertThat(file.read().learned()).as("in a file of release 0.7.0").isNull();
+
+            file.keep(both);
+            file.write(new SystemId("7400000000000000001"));
+
+            assertThat(file.read()).isEqualTo(both);
+            assertThat(Files.readString(data.resolve("tamada.cluster")))
+                    .as("the fields that release 0.7.0 reads")
+                    .startsWith("{\"scope\":\"demo\",\"name\":\"a\",\"record\":" + RECORD + ",");
+
+            Files.writeString(data.resolve("backup_label"), "BACKUP METHOD: streamed\n");
+            assertThat(file.read()).isEqualTo(StoredRecords.NONE);
+        }
     }
 
     @Test

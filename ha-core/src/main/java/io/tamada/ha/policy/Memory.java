@@ -1,6 +1,6 @@
 package io.tamada.ha.policy;
 
-import io.tamada.ha.model.internal.ClusterRecord;
+import io.tamada.ha.model.internal.StoredRecords;
 import io.tamada.ha.policy.state.AgentState;
 import io.tamada.ha.policy.state.BootstrapState;
 import io.tamada.ha.policy.state.ClusterState;
@@ -57,10 +57,10 @@ public record Memory(
                     null,
                     UpgradeState.NONE);
 
-    /// Returns the memory of an agent that has just started, and has this record on its disk.
-    public static Memory starting(ClusterRecord record) {
+    /// Returns the memory of an agent that has just started, and has these records on its disk.
+    public static Memory starting(StoredRecords stored) {
         Draft draft = new Draft(EMPTY);
-        draft.cluster = ClusterState.starting(record);
+        draft.cluster = ClusterState.starting(stored);
         return draft.build();
     }
 

@@ -437,7 +437,7 @@ public final class Engine {
     }
 
     public ClusterRecord clusterRecord() {
-        return observer.record().shown();
+        return observer.records().own().shown();
     }
 
     public Subscription listen(HaListener listener) {

@@ -54,7 +54,7 @@ final class HaLoop {
         this.log = log;
         this.context = context;
         this.observer = observer;
-        this.memory = Memory.starting(observer.record());
+        this.memory = Memory.starting(observer.records());
         this.executor = new DecisionExecutor(context, observer, tasks, requests, voteState);
         this.tasks = tasks;
         this.requests = requests;

@@ -10,7 +10,7 @@ import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.TimelineOrigin;
-import io.tamada.ha.model.internal.ClusterRecord;
+import io.tamada.ha.model.internal.StoredRecords;
 import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
@@ -58,7 +58,7 @@ final class Observer {
     private volatile LeaseState leaseState = LeaseState.NONE;
     private final RenewalTiming renewals = new RenewalTiming();
 
-    private volatile ClusterRecord record;
+    private volatile StoredRecords records;
     private ConfigDocument ownConfig;
     private volatile ClusterSettings settings;
     private StoreAnswer store = new StoreAnswer.Silent("not read yet");
@@ -82,7 +82,7 @@ final class Observer {
         this.upgrades = new UpgradeObserver(context);
         this.electionRequests = new ElectionRequests(context);
         this.deadlines = new Deadlines(context.time(), this::expiryNanos, context.watchdog());
-        this.record = context.records().read();
+        this.records = context.records().read();
         this.ownConfig = context.ownConfig();
         this.settings = ClusterSettings.of(ownConfig);
     }
@@ -146,7 +146,7 @@ final class Observer {
         } else if (view.unreadConfig() != null) {
             config = UnreadConfig.onto(ownConfig, view.unreadConfig());
         }
-        if (!config.equals(ownConfig) && !record.supersedesConfig(view, ownConfig)) {
+        if (!config.equals(ownConfig) && !records.own().supersedesConfig(view, ownConfig)) {
             ownConfig = config;
             settings = ClusterSettings.of(ownConfig);
             context.keeper().useTtl(settings.timings().ttl());
@@ -253,16 +253,16 @@ final class Observer {
     /// Copies the parts of the policy's memory that other threads need.
     void remember(Memory memory) {
         leaseState = memory.lease();
-        record = memory.cluster().record();
-        context.records().keep(record);
+        records = memory.cluster().stored();
+        context.records().keep(records);
         SteppingDown down = memory.steppingDown();
         givesUp = down != null && down.why() == SteppingDown.Why.FAILED_POSTGRES;
         renewals.record(memory.cluster().heartbeat());
     }
 
     /// Returns what this member knows of the cluster. Thread-safe.
-    ClusterRecord record() {
-        return record;
+    StoredRecords records() {
+        return records;
     }
 
     /// Whether this leader is stepping down after a failure. Thread-safe.

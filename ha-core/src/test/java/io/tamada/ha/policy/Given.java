@@ -49,6 +49,7 @@ import io.tamada.ha.model.WalShortage;
 import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.model.internal.Sites;
+import io.tamada.ha.model.internal.StoredRecords;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.policy.state.SteppingDown;
@@ -804,6 +805,11 @@ final class Given {
     Given origin(String promotion, boolean authorized) {
         origin = new TimelineOrigin(Lineage.parse(promotion).promotions().getLast(), authorized);
         return this;
+    }
+
+    Given started(StoredRecords stored) {
+        memory = Memory.starting(stored);
+        return started(stored.own());
     }
 
     /// The agent has just started, with this record on its disk.

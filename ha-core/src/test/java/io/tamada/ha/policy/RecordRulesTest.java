@@ -18,6 +18,7 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.model.internal.ClusterRecord;
+import io.tamada.ha.model.internal.StoredRecords;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
@@ -278,6 +279,17 @@ class RecordRulesTest {
     }
 
     @Test
+    void a_standby_that_turns_on_tls_still_finds_its_leader_in_another_dcs() {
+        String https = Given.api("a").replace("http:", "https:");
+        Given before = given().member("a", m -> m.apiUrl(https));
+
+        streaming(stopped().started(ClusterRecord.of(before.view)))
+                .later(Duration.ofHours(1))
+                .turn()
+                .holds(Rule.LEADER_IN_OTHER_DCS);
+    }
+
+    @Test
     void a_standby_on_a_new_address_does_not_give_up_synchronous_commits() {
         Given standby =
                 stopped()
@@ -396,6 +408,45 @@ class RecordRulesTest {
 
         assertThat(turn.memory().cluster().known().progress().optime()).isEqualTo(Lsn.of(2000));
         assertThat(turn.memory().cluster().record()).isEqualTo(own);
+    }
+
+    private static Given synchronousFormerPrimary() {
+        return formerPrimary().config("synchronous_mode", true).silent("b");
+    }
+
+    /// Returns what the former primary `a` stores after `c` has told it that `b` has succeeded it.
+    private static StoredRecords toldOfSuccessor() {
+        ClusterRecord own = ClusterRecord.of(given().leader("a").sync("a", "b", 0).view);
+        ClusterRecord later = ClusterRecord.of(given().sync("b", "c", 0).optime(2000).view);
+        Given told = synchronousFormerPrimary().started(own);
+        told.records.put(Given.C, later);
+        return told.turn().memory().cluster().stored();
+    }
+
+    private static Given restarted(StoredRecords stored) {
+        Given member = synchronousFormerPrimary().started(stored);
+        member.turn();
+        detached(member).turn();
+        return member;
+    }
+
+    @Test
+    void a_former_primary_still_waits_for_its_successor_after_a_restart() {
+        StoredRecords stored = toldOfSuccessor();
+
+        Turn turn = afterTtl(restarted(stored)).never(Rule.WIN_RACE).holds(Rule.DCS_OUTDATED);
+
+        assertThat(turn.memory().cluster().record().leader()).isEqualTo(Given.A);
+    }
+
+    @Test
+    void on_a_new_address_it_keeps_what_it_has_learned_except_the_addresses() {
+        ClusterRecord own = onOldAddress(given().leader("a").sync("a", "b", 0));
+
+        afterTtl(restarted(new StoredRecords(own, toldOfSuccessor().learned())))
+                .never(Rule.WIN_RACE)
+                .never(Rule.ASK_RECORDS)
+                .holds(Rule.DCS_OUTDATED);
     }
 
     @Test

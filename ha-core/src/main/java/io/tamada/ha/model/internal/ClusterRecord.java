@@ -201,14 +201,19 @@ public record ClusterRecord(
                 configWrites.learning(other.configWrites));
     }
 
-    /// Returns this record as that of a member with the given address. If the address has changed,
-    /// only the members' names are kept: they may have moved too, or the data may be a copy, which
-    /// must leave the original cluster alone.
-    public ClusterRecord at(MemberName me, String apiUrl) {
+    /// Whether the member is recorded with another host or port. Turning TLS on or off is no move.
+    public boolean hasMoved(MemberName me, String apiUrl) {
         String recorded = members.getOrDefault(me, Address.UNKNOWN).apiUrl;
-        if (recorded == null || recorded.equals(apiUrl)) {
-            return this;
-        }
+        return recorded != null && !withoutScheme(recorded).equals(withoutScheme(apiUrl));
+    }
+
+    private static String withoutScheme(String url) {
+        return url.substring(url.indexOf(':') + 1);
+    }
+
+    /// Returns what a member keeps on a new address. The others may have moved too, or the data may
+    /// be a copy, which must leave the original cluster alone.
+    public ClusterRecord withoutAddresses() {
         Map<MemberName, Address> names = new TreeMap<>(members);
         names.replaceAll((_, _) -> Address.UNKNOWN);
         return new ClusterRecord(systemId, names, leader, progress, sync, syncWrites, configWrites);

@@ -7,6 +7,7 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.ClusterRecord;
+import io.tamada.ha.model.internal.StoredRecords;
 import io.tamada.ha.policy.Observed;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
@@ -16,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param lastHealthy the last view that had a leader; its members are queried in a race
 /// @param record what this member has read from its own DCS, also in earlier runs. Only this is
-///   stored and shown to other members.
-/// @param learned the record with what other members have shown in this run; null if they have
-///   added nothing
+///   shown to other members.
+/// @param learned the record with what other members have shown, also in earlier runs; null if they
+///   have added nothing
 /// @param heartbeat the last lease renewal of another leader; null if it publishes none
 /// @param leaderProbe the last request to a leader whose lease was about to expire
 /// @param leaderSeenNanos when a leader was last known to be alive, which its key does not show
@@ -32,13 +33,18 @@ public record ClusterState(
         @Nullable Long leaderSeenNanos,
         @Nullable Long askedNanos) {
 
-    public static final ClusterState NONE = starting(ClusterRecord.NONE);
+    public static final ClusterState NONE = starting(StoredRecords.NONE);
 
     /// For how many ttls a lost leader is not expected back.
     private static final int LOST_TTLS = 2;
 
-    public static ClusterState starting(ClusterRecord record) {
-        return new ClusterState(null, record, null, null, null, null, null);
+    public static ClusterState starting(StoredRecords stored) {
+        return new ClusterState(null, stored.own(), stored.learned(), null, null, null, null);
+    }
+
+    /// Returns what must survive a restart.
+    public StoredRecords stored() {
+        return new StoredRecords(record, learned);
     }
 
     /// Returns the latest known state of the cluster, against which the DCS is checked.
@@ -53,10 +59,9 @@ public record ClusterState(
                         || (lastHealthy != null
                                 && !view.isLeaderless()
                                 && view.status().optime().isAfter(lastHealthy.status().optime()));
-        ClusterRecord kept = keptRecord(seen, view);
-        ClusterRecord own = kept.seeing(view, published);
+        ClusterRecord own = kept(record, seen, view).seeing(view, published);
         ClusterRecord known =
-                learned != null && kept.equals(record) ? learned.seeing(view, published) : own;
+                learned == null ? own : kept(learned, seen, view).seeing(view, published);
         Long asked = askedNanos;
         if (seen.outcome(Rule.ASK_RECORDS) instanceof Outcome.OfRecords answers) {
             asked = seen.now();
@@ -79,11 +84,13 @@ public record ClusterState(
                 asked);
     }
 
-    /// Returns the part of the record that still applies. Without `/initialize`, a new cluster
-    /// begins with a bootstrap, or with data that an operator has promoted. Each may keep the
-    /// system identifier.
-    private ClusterRecord keptRecord(Observed seen, ClusterView view) {
-        ClusterRecord here = record.at(seen.name(), seen.me().apiUrl());
+    /// Returns the part of a record that still applies. Without `/initialize`, a new cluster begins
+    /// with a bootstrap, or with data that an operator has promoted. Each may keep the system
+    /// identifier.
+    private ClusterRecord kept(ClusterRecord whole, Observed seen, ClusterView view) {
+        // Only the own record shows a move. Other members may still know an earlier address.
+        ClusterRecord here =
+                record.hasMoved(seen.name(), seen.me().apiUrl()) ? whole.withoutAddresses() : whole;
         if (view.systemId() != null) {
             return here;
         }

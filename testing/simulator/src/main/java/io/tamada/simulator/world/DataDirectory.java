@@ -7,7 +7,7 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.model.internal.ClusterRecord;
+import io.tamada.ha.model.internal.StoredRecords;
 import io.tamada.ha.port.SlotRecord;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.settings.ServerConfig;
@@ -50,7 +50,7 @@ public final class DataDirectory {
     @Nullable TimelineOrigin origin;
 
     /// What the agent has stored about the cluster.
-    ClusterRecord record = ClusterRecord.NONE;
+    StoredRecords records = StoredRecords.NONE;
 
     /// The copy of the dynamic configuration; null before the first is stored.
     @Nullable ConfigDocument config;
@@ -122,7 +122,7 @@ public final class DataDirectory {
         image.slots.putAll(slots);
         image.slotRecord = slotRecord;
         image.started = started;
-        image.record = record;
+        image.records = records;
         image.config = config;
         return image;
     }
@@ -135,7 +135,7 @@ public final class DataDirectory {
         started = null;
         slots.clear();
         slotRecord = source.slotRecord;
-        record = ClusterRecord.NONE;
+        records = StoredRecords.NONE;
         position = source.position;
         checkpoint = source.position;
         redo = source.redo;

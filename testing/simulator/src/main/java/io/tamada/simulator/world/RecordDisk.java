@@ -1,24 +1,24 @@
 package io.tamada.simulator.world;
 
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.internal.ClusterRecord;
+import io.tamada.ha.model.internal.StoredRecords;
 import io.tamada.ha.port.internal.RecordStorage;
 
-/// Keeps an agent's record in the host's data directory. Its positions are as old as the real file
-/// may have them: they are stored only with another change.
+/// Keeps an agent's records in the host's data directory. Their positions are as old as the real
+/// file may have them: they are stored only with another change.
 public record RecordDisk(Machine machine) implements RecordStorage {
 
     @Override
-    public ClusterRecord read() {
+    public StoredRecords read() {
         DataDirectory data = machine.postgres().disk();
-        return data == null ? ClusterRecord.NONE : data.record;
+        return data == null ? StoredRecords.NONE : data.records;
     }
 
     @Override
-    public void keep(ClusterRecord record) {
+    public void keep(StoredRecords records) {
         DataDirectory data = machine.postgres().disk();
-        if (data != null && data.isConsistent() && record.differsInSubstance(data.record)) {
-            data.record = record;
+        if (data != null && data.isConsistent() && records.differsInSubstance(data.records)) {
+            data.records = records;
         }
     }
 

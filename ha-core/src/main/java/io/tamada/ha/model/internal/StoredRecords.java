@@ -1,0 +1,20 @@
+package io.tamada.ha.model.internal;
+
+import org.jspecify.annotations.Nullable;
+
+/// What a member keeps on disk about the cluster.
+///
+/// @param own what it has read from its own DCS. Only this is shown to other members.
+/// @param learned that record with what other members have shown; null if they have added nothing
+public record StoredRecords(ClusterRecord own, @Nullable ClusterRecord learned) {
+
+    public static final StoredRecords NONE = new StoredRecords(ClusterRecord.NONE, null);
+
+    /// See [ClusterRecord#differsInSubstance].
+    public boolean differsInSubstance(StoredRecords other) {
+        return own.differsInSubstance(other.own)
+                || (learned == null || other.learned == null
+                        ? learned != null || other.learned != null
+                        : learned.differsInSubstance(other.learned));
+    }
+}
