@@ -13,8 +13,8 @@ public record StoredRecords(ClusterRecord own, @Nullable ClusterRecord learned) 
     /// See [ClusterRecord#differsInSubstance].
     public boolean differsInSubstance(StoredRecords other) {
         return own.differsInSubstance(other.own)
-                || (learned == null || other.learned == null
-                        ? learned != null || other.learned != null
+                || ((learned == null || other.learned == null)
+                        ? (learned != null || other.learned != null)
                         : learned.differsInSubstance(other.learned));
     }
 }
