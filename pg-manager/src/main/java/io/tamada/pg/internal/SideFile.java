@@ -85,13 +85,13 @@ public enum SideFile {
             "tamada.cluster",
             "RecordFile",
             new Fates(COPIED, COPIED, COPIED, REMOVED),
-            "What the member [knows of the cluster](../internals/election.md#a-dcs-or-a-disk-that-went-back-in-time). It is ignored under another scope or name."),
+            "What the member [knows of the cluster](../internals/election.md#a-dcs-or-a-disk-that-went-back-in-time). It is ignored under another scope or name, and in a backup that you have restored."),
     LAST_UPSTREAM(
             INSIDE,
             "tamada.upstream",
             "LastUpstream",
             new Fates(COPIED, COPIED, COPIED, KEPT),
-            "A standby's upstream at the last start of its agent. It is ignored under another scope or name."),
+            "A standby's upstream at the last start of its agent. It is ignored under another scope or name, and in a backup that you have restored."),
     RESTORE_SCRIPT(
             INSIDE,
             "tamada.restore",
