@@ -1,10 +1,10 @@
 package io.tamada.client;
 
-import io.tamada.client.internal.LocalMember;
 import io.tamada.client.internal.ClientSettings;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.HttpMemberApi;
+import io.tamada.client.internal.LocalMember;
 import io.tamada.client.internal.PrimaryTracker;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.GivenSettings;

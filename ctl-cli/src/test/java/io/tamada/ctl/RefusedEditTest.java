@@ -1,19 +1,19 @@
 package io.tamada.ctl;
 
-import io.tamada.dcs.tls.PemTls;
-import io.tamada.testkit.Certificates;
-import java.net.InetSocketAddress;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.Outcome;
+import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.testkit.Certificates;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.tamada.node;
 
-import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.dcs.tls.CertificateExpiry;
 import io.tamada.dcs.tls.PemFiles;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.internal.Values;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
 import io.tamada.node.internal.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.tamada.node;
 
-import io.tamada.ha.time.SystemTime;
-import io.tamada.testkit.internal.ShelfConfiguration;
-import io.tamada.ha.dcs.DcsProviders;
-import io.tamada.configuration.ConfigurationReader;
-import io.tamada.testkit.internal.ManualTime;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.configuration.ConfigurationReader;
+import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.time.SystemTime;
 import io.tamada.testkit.Certificates;
+import io.tamada.testkit.internal.ManualTime;
+import io.tamada.testkit.internal.ShelfConfiguration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

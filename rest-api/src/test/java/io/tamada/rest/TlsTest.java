@@ -1,10 +1,10 @@
 package io.tamada.rest;
 
-import io.tamada.dcs.tls.PemFiles;
 import static io.tamada.rest.Statuses.PG0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.dcs.tls.PemFiles;
 import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Peer;

@@ -1,13 +1,13 @@
 package io.tamada.client.internal;
 
-import java.net.URISyntaxException;
-import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Values;
+import io.tamada.ha.port.PlatformThreads;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;

@@ -1,8 +1,8 @@
 package io.tamada.dcs.tls;
 
-import java.security.cert.CertificateException;
 import io.tamada.ha.model.internal.Errors;
 import java.net.Socket;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.tamada.pg.hba;
 
-import java.util.stream.Stream;
 import io.tamada.pg.sql.Sql;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Lets the agent's operating system user, and nobody else, log in as a role without a password.
 public record PeerRule(String role) {

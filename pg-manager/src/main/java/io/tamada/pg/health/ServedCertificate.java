@@ -1,7 +1,5 @@
 package io.tamada.pg.health;
 
-import java.util.stream.Stream;
-import java.util.List;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -10,6 +8,8 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;

@@ -1,7 +1,5 @@
 package io.tamada.pg.bootstrap;
 
-import io.tamada.pg.hba.PeerRule;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,8 +9,10 @@ import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
 import io.tamada.pg.hba.HbaRules;
+import io.tamada.pg.hba.PeerRule;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.sql.Sql;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

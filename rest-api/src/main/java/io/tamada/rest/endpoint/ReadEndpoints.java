@@ -1,7 +1,5 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.rest.http.ServerTls;
-import java.time.Instant;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.peer.ErrorCode;
@@ -22,7 +20,9 @@ import io.tamada.rest.format.StatusFacts;
 import io.tamada.rest.format.StatusJson;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
+import io.tamada.rest.http.ServerTls;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.tamada.rest.format;
 
-import java.time.Instant;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.TurnTimes;
@@ -15,6 +14,7 @@ import io.tamada.ha.model.Metric;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.rest.internal.ProductVersion;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,15 +2,15 @@ package io.tamada.rest.http;
 
 import io.tamada.dcs.tls.CertificateExpiry;
 import io.tamada.dcs.tls.PemFiles;
-import java.security.cert.X509Certificate;
-import java.time.Instant;
 import io.tamada.dcs.tls.RenewingFiles;
 import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.rest.RestSettings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import javax.net.ssl.SSLContext;

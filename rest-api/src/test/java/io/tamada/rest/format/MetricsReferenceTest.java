@@ -1,6 +1,5 @@
 package io.tamada.rest.format;
 
-import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.health.ClusterHealth;
@@ -14,6 +13,7 @@ import io.tamada.rest.Statuses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

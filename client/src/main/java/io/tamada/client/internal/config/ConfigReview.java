@@ -1,6 +1,5 @@
 package io.tamada.client.internal.config;
 
-import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.ConfigCheck;
 import io.tamada.client.ConfigTrial;
@@ -15,6 +14,7 @@ import io.tamada.configuration.ConfigDifference;
 import io.tamada.configuration.DynamicReview;
 import io.tamada.dcs.config.Finding;
 import io.tamada.dcs.config.MemberTrials;
+import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
