@@ -66,12 +66,12 @@ class Patroni5NamesTest {
             textBlock =
                     """
                     citus.databases                    | [shop, billing] | CITUS_DATABASES                   | shop,billing
-                    etcd.verify                        | false           | ETCD_VERIFY                       | f
-                    etcd.verify_hostname               | false           | ETCD_VERIFY_HOSTNAME              | of
-                    etcd.hostname_checks_common_name   | true            | ETCD_HOSTNAME_CHECKS_COMMON_NAME  | y
+                    etcd.verify                        | false           | ETCD_VERIFY                       | false
+                    etcd.verify_hostname               | false           | ETCD_VERIFY_HOSTNAME              | off
+                    etcd.hostname_checks_common_name   | true            | ETCD_HOSTNAME_CHECKS_COMMON_NAME  | yes
                     etcd3.verify                       | false           | ETCD3_VERIFY                      | false
-                    etcd3.verify_hostname              | false           | ETCD3_VERIFY_HOSTNAME             | n
-                    etcd3.hostname_checks_common_name  | true            | ETCD3_HOSTNAME_CHECKS_COMMON_NAME | tru
+                    etcd3.verify_hostname              | false           | ETCD3_VERIFY_HOSTNAME             | no
+                    etcd3.hostname_checks_common_name  | true            | ETCD3_HOSTNAME_CHECKS_COMMON_NAME | true
                     etcd3.hosts                        | ['[::1]:2379', '[::1]:2381'] | ETCD3_HOSTS          | '[::1]:2379','[::1]:2381'
                     restapi.handshake_timeout          | 3               | RESTAPI_HANDSHAKE_TIMEOUT         | 3
                     restapi.request_timeout            | 7               | RESTAPI_REQUEST_TIMEOUT           | 7
@@ -114,10 +114,10 @@ class Patroni5NamesTest {
                     synchronous_cross_site                       | PREFER_REMOTE
                     synchronous_cross_site                       | balanced
                     manage_synchronized_standby_slots            | true
-                    synchronous_mode                             | t
-                    synchronous_mode_strict                      | ye
-                    failsafe_mode                                | of
-                    postgresql.parameters.track_commit_timestamp | fal
+                    synchronous_mode                             | true
+                    synchronous_mode_strict                      | true
+                    failsafe_mode                                | false
+                    postgresql.parameters.track_commit_timestamp | false
                     postgresql.pg_hosts                          | ['* a.crt a.key']
                     postgresql.pg_hosts_primary                  | ['* a.crt a.key']
                     postgresql.pg_hosts_replica                  | ['* a.crt a.key']
