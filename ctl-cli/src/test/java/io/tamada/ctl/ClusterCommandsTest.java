@@ -496,7 +496,9 @@ class ClusterCommandsTest {
             bench.members.effect(
                     "PATCH /config",
                     () -> bench.key("members/pg0", member.formatted("standby_leader")));
-            assertThat(client.demoteCluster(StandbySource.primary("dc1", 5432).withSlot("dc2")))
+            StandbySource source =
+                    StandbySource.primary("dc1", 5432).withSlot("dc2").withApplicationName("west");
+            assertThat(client.demoteCluster(source))
                     .isEqualTo(
                             new OperationResult(
                                     Outcome.DONE,
@@ -511,7 +513,7 @@ class ClusterCommandsTest {
         }
         assertThat(bench.members.requests())
                 .containsExactly(
-                        "PATCH /config {\"standby_cluster\": {\"host\": \"dc1\", \"port\": 5432, \"primary_slot_name\": \"dc2\"}}",
+                        "PATCH /config {\"standby_cluster\": {\"host\": \"dc1\", \"port\": 5432, \"primary_slot_name\": \"dc2\", \"application_name\": \"west\"}}",
                         "PATCH /config {\"standby_cluster\": null}");
     }
 
