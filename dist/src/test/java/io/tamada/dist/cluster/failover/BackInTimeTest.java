@@ -231,6 +231,15 @@ class BackInTimeTest {
 
         survivor.restore(nightly).start().serving();
 
+        // One server of three could be a stray one, so the operator must confirm it.
+        for (Member member : cluster.members()) {
+            Eventually.await(
+                    "the alarm names the command",
+                    Cluster.TIMEOUT,
+                    () -> member.rest().get("/patroni").body().contains("systemctl reload tamada"));
+            member.edit("etcd3: {hosts: '127.0.0.1:%d'}".formatted(survivor.port()));
+            member.rest().post("/reload", Map.of());
+        }
         awaitRows(cluster.awaitPrimary());
     }
 }
