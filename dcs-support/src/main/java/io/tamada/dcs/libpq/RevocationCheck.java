@@ -1,11 +1,11 @@
 package io.tamada.dcs.libpq;
 
+import io.tamada.dcs.tls.PemFiles;
 import io.tamada.dcs.tls.RevocationLists;
 import io.tamada.ha.limits.Input;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -58,22 +58,10 @@ record RevocationCheck(X509TrustManager trust, List<Path> files) implements X509
             return true;
         }
         List<X509Certificate> issuers =
-                trusted.stream().filter(ca -> hasSigned(ca, certificate)).toList();
+                trusted.stream().filter(ca -> PemFiles.hasSigned(ca, certificate)).toList();
         List<X509Certificate> others =
                 trusted.stream().filter(ca -> !issuers.contains(ca)).toList();
         return !issuers.isEmpty() && issuers.stream().allMatch(ca -> isRevoked(ca, others));
-    }
-
-    private static boolean hasSigned(X509Certificate ca, X509Certificate certificate) {
-        if (!ca.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
-            return false;
-        }
-        try {
-            certificate.verify(ca.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException _) {
-            return false;
-        }
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.tamada.dcs.tls;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +41,7 @@ public final class CertificateExpiry {
         List<X509Certificate> signed = new ArrayList<>(descriptions.keySet());
         while (!signed.isEmpty()) {
             X509Certificate next = signed.removeLast();
-            newest(bundle.stream().filter(ca -> hasSigned(ca, next)).toList())
+            newest(bundle.stream().filter(ca -> PemFiles.hasSigned(ca, next)).toList())
                     .filter(ca -> !used.contains(ca))
                     .ifPresent(ca -> {
                         used.add(ca);
@@ -57,18 +56,6 @@ public final class CertificateExpiry {
 
     private static Optional<X509Certificate> newest(List<X509Certificate> certificates) {
         return certificates.stream().max(Comparator.comparing(CertificateExpiry::end));
-    }
-
-    private static boolean hasSigned(X509Certificate ca, X509Certificate certificate) {
-        if (!ca.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
-            return false;
-        }
-        try {
-            certificate.verify(ca.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException _) {
-            return false;
-        }
     }
 
     /// Returns the end of a certificate's validity.

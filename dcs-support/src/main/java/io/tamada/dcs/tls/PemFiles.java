@@ -163,4 +163,17 @@ public final class PemFiles {
             return Optional.empty();
         }
     }
+
+    /// Whether the CA is the issuer of the certificate, and its key has made the signature.
+    public static boolean hasSigned(X509Certificate ca, X509Certificate certificate) {
+        if (!ca.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(ca.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
+    }
 }
