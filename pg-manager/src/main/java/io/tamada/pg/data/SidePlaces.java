@@ -27,44 +27,39 @@ public record SidePlaces(DataDirectory data, List<Path> all) {
     /// directory.
     public static SidePlaces of(SideFile file, ServerSettings settings) {
         DataDirectory data = new DataDirectory(settings.dataDir);
-        return new SidePlaces(
+        return inOrder(
                 data,
-                Stream.of(
-                                file.of(data.root()),
-                                besidePasswordFile(file, settings),
-                                inHome(file, settings))
-                        .distinct()
-                        .toList());
+                file.of(data.root()),
+                besidePasswordFile(file, settings),
+                inHome(file, settings));
     }
 
     /// Returns the same places for files that cannot be made again. The password file comes last,
     /// because it is often in `/tmp`, which a reboot may empty.
     static SidePlaces ofIrreplaceable(SideFile file, ServerSettings settings) {
         DataDirectory data = new DataDirectory(settings.dataDir);
-        return new SidePlaces(
+        return inOrder(
                 data,
-                Stream.of(
-                                file.of(data.root()),
-                                inHome(file, settings),
-                                besidePasswordFile(file, settings))
-                        .distinct()
-                        .toList());
+                file.of(data.root()),
+                inHome(file, settings),
+                besidePasswordFile(file, settings));
     }
 
     /// Returns the places for a large file that may stay for weeks. The password file comes last,
     /// because it is often in `/tmp`.
     public static SidePlaces ofLarge(SideFile file, ServerSettings settings) {
         DataDirectory data = new DataDirectory(settings.dataDir);
-        return new SidePlaces(
+        return inOrder(
                 data,
-                Stream.of(
-                                file.of(data.root()),
-                                file.of(Mounts.target(data.root())),
-                                file.of(Mounts.target(data.walDirectory())),
-                                inHome(file, settings),
-                                besidePasswordFile(file, settings))
-                        .distinct()
-                        .toList());
+                file.of(data.root()),
+                file.of(Mounts.target(data.root())),
+                file.of(Mounts.target(data.walDirectory())),
+                inHome(file, settings),
+                besidePasswordFile(file, settings));
+    }
+
+    private static SidePlaces inOrder(DataDirectory data, Path... places) {
+        return new SidePlaces(data, Stream.of(places).distinct().toList());
     }
 
     private static Path besidePasswordFile(SideFile file, ServerSettings settings) {
