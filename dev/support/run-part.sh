@@ -94,9 +94,9 @@ results() {
 
 # slowest NAMES: prints the test classes of these parts that took longest. Classes run side by side, so their times overlap.
 slowest() {
-    local name
-    for name in $1; do
-        sed "s/\$/ $name/" "target/check/$name/times" 2>/dev/null || true
+    local each
+    for each in $1; do
+        sed "s/\$/ $each/" "target/check/$each/times" 2>/dev/null || true
     done | sort -rn | awk 'NR == 1 { print "The slowest test classes:" } NR <= 10 { printf "%5d s  %s (%s)\n", $1, $2, $3 }'
 }
 
