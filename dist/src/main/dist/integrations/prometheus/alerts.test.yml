@@ -16,14 +16,16 @@ tests:
           - exp_labels: {severity: warning, scope: demo}
             exp_annotations:
               summary: Cluster demo is degraded
-              description: 'Run `tamadactl doctor demo` to see the reasons, and whether a failover would succeed.'
+              description: 'Run `tamadactl doctor demo` for the reasons and their remedies.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#clusterdegraded
       - eval_time: 19m
         alertname: ClusterUnavailable
         exp_alerts:
           - exp_labels: {severity: critical, scope: demo}
             exp_annotations:
               summary: Cluster demo is unavailable
-              description: 'Run `tamadactl doctor demo` to see the reasons.'
+              description: 'Run `tamadactl doctor demo` for the reasons and their remedies.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#clusterunavailable
   - name: a failover within a minute does not alert, but a cluster that stays without a primary does
     interval: 15s
     input_series:
@@ -39,7 +41,8 @@ tests:
           - exp_labels: {severity: critical, scope: demo}
             exp_annotations:
               summary: Cluster demo has no leader
-              description: No member accepts writes. Run `tamadactl why` to see what prevents a failover.
+              description: 'Run `tamadactl why demo` to see what prevents a failover.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#clusterwithoutprimary
   - name: only a standby that is 300 MB behind alerts, not a current standby or the primary
     interval: 1m
     input_series:
@@ -58,21 +61,30 @@ tests:
           - exp_labels: {severity: warning, scope: demo, name: b, instance: 'b:8008'}
             exp_annotations:
               summary: b of demo is 286.1MiB behind
-              description: A standby that lags by more than `maximum_lag_on_failover` is not promoted. Check for long queries on it, slow disks and network problems.
-  - name: an unreachable member, and a member whose PostgreSQL is not running
+              description: 'Look for long queries on it (`max_standby_streaming_delay`), a slow disk or a slow network. A standby that lags by more than `maximum_lag_on_failover` is not promoted automatically.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#standbyfarbehind
+  - name: an unreachable member, and a member whose PostgreSQL is not running, but not one that is being cloned
     interval: 1m
     input_series:
       - {series: 'up{job="tamada", instance="a:8008"}', values: '0x10'}
       - {series: 'up{job="tamada", instance="b:8008"}', values: '1x10'}
       - {series: 'patroni_postgres_running{scope="demo", name="b", instance="b:8008"}', values: '0x10'}
+      - {series: 'patroni_postgres_running{scope="demo", name="c", instance="c:8008"}', values: '0x10'}
+      - {series: 'tamada_task_running{scope="demo", name="c", instance="c:8008"}', values: '1x10'}
     alert_rule_test:
       - eval_time: 5m
         alertname: MemberDown
         exp_alerts:
           - exp_labels: {severity: warning, job: tamada, instance: 'a:8008'}
-            exp_annotations: {summary: 'a:8008 is down', description: "The agent is unreachable, or PostgreSQL is not running. Check the agent's log."}
+            exp_annotations:
+              summary: 'a:8008 is down'
+              description: 'Check the host, `systemctl status tamada` and the logs.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#memberdown
           - exp_labels: {severity: warning, scope: demo, name: b, instance: 'b:8008'}
-            exp_annotations: {summary: 'b:8008 is down', description: "The agent is unreachable, or PostgreSQL is not running. Check the agent's log."}
+            exp_annotations:
+              summary: 'b:8008 is down'
+              description: 'Check the host, `systemctl status tamada` and the logs.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#memberdown
   - name: a standby that receives no WAL for more than a minute
     interval: 1m
     input_series:
@@ -86,6 +98,7 @@ tests:
             exp_annotations:
               summary: b of demo receives no WAL
               description: 'Run `tamadactl why demo` to see the cause.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#standbywithoutwal
   - name: a hole in the archive and a lost voter, but not other alarms
     interval: 1m
     input_series:
@@ -100,11 +113,66 @@ tests:
           - exp_labels: {severity: critical, scope: demo, code: wal_not_archived}
             exp_annotations:
               summary: 'A restore of demo may lack commits: wal_not_archived'
-              description: 'Run `tamadactl doctor demo` to see the remedy.'
+              description: 'Run `tamadactl doctor demo` for the reasons and their remedies.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#backupsatrisk
       - eval_time: 6m
         alertname: FailoverAtRisk
         exp_alerts:
           - exp_labels: {severity: critical, scope: demo, code: dcs_voter_lost}
             exp_annotations:
               summary: 'demo may not recover from the next failure: dcs_voter_lost'
-              description: 'Run `tamadactl doctor demo` to see the remedy.'
+              description: 'Run `tamadactl doctor demo` for the reasons and their remedies.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#failoveratrisk
+  - name: a cluster whose hosts are all down, beside one that has lost only one
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tamada", instance="a:8008"}', values: '1x5 0x20'}
+      - {series: 'up{job="tamada", instance="b:8008"}', values: '1x10 0x15'}
+      - {series: 'up{job="tamada", instance="x:8008"}', values: '1x26'}
+      - {series: 'up{job="tamada", instance="y:8008"}', values: '1x5 0x20'}
+      - {series: 'patroni_primary{job="tamada", instance="a:8008", scope="demo", name="a"}', values: '1x5 stale'}
+      - {series: 'patroni_primary{job="tamada", instance="b:8008", scope="demo", name="b"}', values: '0x10 stale'}
+      - {series: 'patroni_primary{job="tamada", instance="x:8008", scope="other", name="x"}', values: '1x26'}
+      - {series: 'patroni_primary{job="tamada", instance="y:8008", scope="other", name="y"}', values: '0x5 stale'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: ClusterDown}
+      - eval_time: 25m
+        alertname: ClusterDown
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: demo}
+            exp_annotations:
+              summary: No member of demo responds
+              description: 'Check the hosts, the network to them and `systemctl status tamada`. If the agents are running, look for the error on the Prometheus page of targets.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#clusterdown
+  - name: members that have never answered
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tamada", instance="a:8008"}', values: '0x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: ClusterDown
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: No member of any cluster responds
+              description: 'Check the hosts, the network to them and `systemctl status tamada`. If the agents are running, look for the error on the Prometheus page of targets.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#clusterdown
+  - name: each alarm alerts with its own code and severity
+    interval: 1m
+    input_series:
+      - {series: 'tamada_alarm_active{scope="demo", name="a", code="storage_fault", severity="critical"}', values: '1x10'}
+      - {series: 'tamada_alarm_active{scope="demo", name="a", code="overloaded", severity="warning"}', values: '1x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: MemberNeedsHelp
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: demo, name: a, code: storage_fault}
+            exp_annotations:
+              summary: a of demo has the alarm storage_fault
+              description: 'Run `tamadactl list demo` for the remedy, and look up the code in Troubleshooting.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#memberneedshelp
+          - exp_labels: {severity: warning, scope: demo, name: a, code: overloaded}
+            exp_annotations:
+              summary: a of demo has the alarm overloaded
+              description: 'Run `tamadactl list demo` for the remedy, and look up the code in Troubleshooting.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#memberneedshelp

@@ -11,8 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +27,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MonitoringTest {
 
     private static final Pattern METRIC = Pattern.compile("\\b(patroni|tamada)_[a-z_]+\\b");
+
+    /// The name, the description and the link of a rule.
+    private static final Pattern ALERT =
+            Pattern.compile("(?s)- alert: (\\w+).*?description: '(.*?)'\n +runbook_url: (\\S+)");
+
+    /// The title of a section, and its second paragraph, which is the advice.
+    private static final Pattern SECTION = Pattern.compile("### (\\w+)\n\n(?:.+\n)+\n((?:.+\n)+)");
+
+    private static final Pattern LINK = Pattern.compile("\\[([^]]+)]\\([^)]+\\)");
 
     @TempDir private Path folder;
 
@@ -40,6 +51,26 @@ class MonitoringTest {
     @Tag("integration")
     void thePrometheusRulesAlertWhenTheyShould() throws Exception {
         promtool("test", "rules", Integrations.DIRECTORY.resolve("prometheus/alerts.test.yml"));
+    }
+
+    @Test
+    void everyAlertLinksToItsSectionOfTheManualAndGivesTheSameAdvice() throws IOException {
+        String rules = Files.readString(Integrations.DIRECTORY.resolve("prometheus/alerts.yml"));
+        String manual = Files.readString(Path.of("../docs/monitoring.md"));
+        Map<String, String> given = new TreeMap<>();
+        for (MatchResult rule : ALERT.matcher(rules).results().toList()) {
+            given.put(rule.group(1), rule.group(2).replace("{{ $labels.scope }}", "demo"));
+            assertThat(rule.group(3))
+                    .endsWith("/monitoring.md#" + rule.group(1).toLowerCase(Locale.ROOT));
+        }
+        Map<String, String> documented = new TreeMap<>();
+        String alerts = manual.substring(manual.indexOf("\n## Prometheus alerts\n"));
+        for (MatchResult section : SECTION.matcher(alerts).results().toList()) {
+            String advice = LINK.matcher(section.group(2)).replaceAll("$1");
+            documented.put(section.group(1), advice.strip().replace('\n', ' '));
+        }
+
+        assertThat(given).isNotEmpty().isEqualTo(documented);
     }
 
     @Test

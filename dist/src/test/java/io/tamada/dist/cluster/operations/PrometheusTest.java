@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.Programs;
 import io.tamada.dist.cluster.fixture.Clusters;
+import io.tamada.dist.cluster.fixture.SampleCluster;
 import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.JsonTree;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A real Prometheus with the shipped job, alerts and dashboard queries watches a failover.
+/// A real Prometheus with the shipped job, alerts and dashboard queries watches a failover, over
+/// TLS.
 @Tag("integration")
 @Tag("full")
 @Timeout(600)
@@ -39,13 +41,12 @@ class PrometheusTest {
     @Test
     void thePanelsHaveDataAndTheAlertsFollowAFailover() throws Exception {
         Path program = Programs.unpacked("prometheus", "usr/bin/prometheus");
-        Cluster cluster = clusters.in(folder).dynamic("synchronous_mode: true").start();
+        Cluster cluster = SampleCluster.start(clusters.in(folder), true);
         clusters.closing(new AcknowledgedWrites(cluster.members()));
         scrape(program, cluster);
         Member old = cluster.awaitPrimary();
         awaitValue("min(tamada_cluster_health)", "0");
         awaitAlerts();
-        awaitPanels();
 
         old.killHost();
         Member next = cluster.awaitPrimaryAmong(cluster.membersExcept(old));
@@ -71,6 +72,7 @@ class PrometheusTest {
                 cluster.members().stream()
                         .map(m -> "'" + m.restAddress() + "'")
                         .collect(Collectors.joining(", "));
+        Path ca = cluster.members().getFirst().folder().resolve("ca.crt");
         Path configuration =
                 Files.writeString(
                         folder.resolve("prometheus.yml"),
@@ -78,6 +80,9 @@ class PrometheusTest {
                                 .formatted(
                                         SHIPPED.resolve("prometheus/alerts.yml"),
                                         Files.readString(SHIPPED.resolve("prometheus/scrape.yml"))
+                                                .replace(
+                                                        "/etc/prometheus/tamada-ca.crt",
+                                                        ca.toString())
                                                 .replaceFirst(
                                                         "targets: .*",
                                                         "targets: [" + targets + "]")));
