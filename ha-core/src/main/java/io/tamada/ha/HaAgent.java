@@ -3,17 +3,23 @@ package io.tamada.ha;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.journal.RecordedDecision;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.port.PeerClient;
+import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.ha.runtime.Engine;
 import io.tamada.ha.runtime.EngineContext;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +35,13 @@ public final class HaAgent implements HaNode, AutoCloseable {
     private final EngineContext context;
     private final Engine engine;
 
+    /// When the local settings were last handed to the engine.
+    private volatile long reloadedNanos;
+
     HaAgent(EngineContext context, MemberSettings member, String software) {
         this.context = context;
         this.engine = new Engine(context, member, software);
+        reloadedNanos = context.time().nanos();
     }
 
     public static HaAgentBuilder builder() {
@@ -40,7 +50,37 @@ public final class HaAgent implements HaNode, AutoCloseable {
 
     /// Starts the engine threads and returns immediately. Must be called at most once.
     public void start() {
+        context.postgres().useMembers(this::connUrls);
+        keepRecords();
         engine.start();
+    }
+
+    private List<String> connUrls() {
+        ClusterView view = status().view();
+        return view == null
+                ? List.of()
+                : view.members().values().stream()
+                        .map(MemberStatus::connUrl)
+                        .filter(Objects::nonNull)
+                        .toList();
+    }
+
+    private void keepRecords() {
+        RecordStorage records = context.records();
+        Subscription _ =
+                listen(event -> {
+                    if (event instanceof HaEvent.StateChanged || event instanceof HaEvent.Decided) {
+                        records.dataChanged();
+                    }
+                });
+        var _ = ended().thenRun(records::close);
+        records.start(this::dataInPlace);
+    }
+
+    /// Returns null while a task may be replacing the data.
+    private @Nullable SystemId dataInPlace() {
+        HaStatus status = status();
+        return status.task() != null && !status.postgres().isUp() ? null : status.systemId();
     }
 
     /// Requests a graceful shutdown, as SIGTERM does. Unless the cluster is paused, the agent stops
@@ -60,6 +100,22 @@ public final class HaAgent implements HaNode, AutoCloseable {
     /// rewrites the PostgreSQL configuration.
     public void reload(MemberSettings member) {
         engine.reload(member);
+        reloadedNanos = context.time().nanos();
+    }
+
+    /// Only a cycle that began after the last reload has passed that on to PostgreSQL.
+    @Override
+    public boolean hasApplied(HaStatus status) {
+        return status.viewAtNanos() - reloadedNanos >= 0
+                && context.postgres()
+                        .pendingRestart(status.settings())
+                        .filter(status.pendingRestart()::equals)
+                        .isPresent();
+    }
+
+    @Override
+    public Optional<Boolean> isServerOutdated() {
+        return context.postgres().isServerOutdated();
     }
 
     /// Sets the member's site, from the next HA cycle on; null for none.

@@ -42,7 +42,7 @@ public final class HaAgentBuilder {
     private Function<Observation, Step> policy = new HaPolicy()::decide;
     private ConfigDocument config = ConfigDocument.EMPTY;
     private JournalSink journal = JournalSink.NONE;
-    private RecordStorage records = RecordStorage.NONE;
+    private @Nullable RecordStorage records;
     private String software = "tamada";
     private final List<Supplier<List<Problem>>> problems = new ArrayList<>();
 
@@ -128,7 +128,8 @@ public final class HaAgentBuilder {
         return this;
     }
 
-    /// Sets where the member keeps what it knows of the cluster. Default: in memory.
+    /// Sets where the member keeps what it knows of the cluster. Default: where the PostgreSQL
+    /// control keeps it.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
@@ -187,7 +188,7 @@ public final class HaAgentBuilder {
                         policy,
                         journal,
                         config,
-                        records,
+                        records != null ? records : needed(postgres, "postgres").newRecordStorage(),
                         () -> sources.stream().flatMap(source -> source.get().stream()).toList());
         return new HaAgent(context, me, software);
     }

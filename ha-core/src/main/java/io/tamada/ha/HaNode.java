@@ -10,6 +10,7 @@ import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +104,17 @@ public interface HaNode {
     /// frozen now.
     default boolean isFenced() {
         return true;
+    }
+
+    /// Returns whether PostgreSQL is known to have the configuration of this status, and the status
+    /// shows which changes need a restart.
+    default boolean hasApplied(HaStatus status) {
+        return false;
+    }
+
+    /// Returns whether a restart would run other PostgreSQL binaries; empty if that is unknown.
+    default Optional<Boolean> isServerOutdated() {
+        return Optional.empty();
     }
 
     /// The response to a failsafe request or a vote request.

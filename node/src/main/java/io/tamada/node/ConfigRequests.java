@@ -3,9 +3,7 @@ package io.tamada.node;
 import io.tamada.configuration.DynamicReview;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.model.ClusterSettings;
-import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
@@ -16,9 +14,7 @@ import io.tamada.pg.PostgresManager;
 import io.tamada.rest.ConfigService;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// Answers questions about the dynamic configuration with this member's settings and PostgreSQL.
 record ConfigRequests(
@@ -26,15 +22,6 @@ record ConfigRequests(
         implements ConfigService {
 
     private static final Duration VIEW_WAIT = Duration.ofSeconds(1);
-
-    static List<String> connUrls(@Nullable ClusterView view) {
-        return view == null
-                ? List.of()
-                : view.members().values().stream()
-                        .map(MemberStatus::connUrl)
-                        .filter(Objects::nonNull)
-                        .toList();
-    }
 
     @Override
     public Check check(ConfigDocument candidate) throws InterruptedException {

@@ -127,14 +127,6 @@ final class NodeWiring {
         LiveSettings live = new LiveSettings(local);
         PostgresSettings first = live.postgres(ClusterSettings.of(local.firstDynamic()));
         DynamicCache cache = added(parts, new DynamicCache(first.dataDir()));
-        RecordFile record =
-                added(
-                        parts,
-                        new RecordFile(
-                                first.dataDir(),
-                                local.scope(),
-                                local.name(),
-                                first.hasUnfinishedBootstrap()));
         ConfigDocument dynamic = initialDynamic(cache, first);
         ClusterSettings settings = ClusterSettings.of(dynamic);
         settings.problems().forEach(problem -> LOG.log(System.Logger.Level.WARNING, problem));
@@ -206,7 +198,7 @@ final class NodeWiring {
                         .time(time)
                         .journal(journal)
                         .config(dynamic)
-                        .records(record)
+                        .records(postgres.newRecordStorage())
                         .software("tamada " + ProductVersion.OWN)
                         .build();
         Reloaded everywhere =
@@ -257,7 +249,7 @@ final class NodeWiring {
             poolers.join(agent);
         }
         cache.follow(agent);
-        record.follow(agent);
+
         running.start(duplicate, parts);
         PlatformThreads.start("tamada-tidy", upgradable::tidy);
         return running;
@@ -267,7 +259,7 @@ final class NodeWiring {
         live.choosePrograms();
         PostgresManager manager =
                 new PostgresManager(live.postgres(cluster), time, live::effective);
-        manager.useMembers(() -> ConfigRequests.connUrls(live.view()));
+
         manager.expect(cluster);
         live.addressBy(manager);
         return manager;

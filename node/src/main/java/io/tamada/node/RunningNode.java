@@ -6,7 +6,6 @@ import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.HaAgent;
-import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
@@ -19,8 +18,6 @@ import io.tamada.node.internal.LiveSettings;
 import io.tamada.node.internal.NodeChecks;
 import io.tamada.node.internal.NodeHost;
 import io.tamada.node.internal.PeerClients;
-import io.tamada.node.internal.Preflight;
-import io.tamada.node.internal.RunningPostmaster;
 import io.tamada.node.internal.UpgradedPrograms;
 import io.tamada.node.log.Redactor;
 import io.tamada.node.pooler.Poolers;
@@ -99,9 +96,6 @@ final class RunningNode implements HostProgram {
     /// The manager of the server when a graceful shutdown began.
     private volatile @Nullable PostgresManager stopped;
 
-    /// When the local configuration was last handed to the agent.
-    private volatile long reloadedNanos;
-
     /// Combines the components of a member.
     ///
     /// @param citus null if this is not a Citus cluster
@@ -129,7 +123,6 @@ final class RunningNode implements HostProgram {
         this.reloadAlarm = reloadAlarm;
         this.citus = citus;
         rehearsals = new Rehearsals(agent, peers, live::section);
-        reloadedNanos = agent.time().nanos();
     }
 
     HaAgent agent() {
@@ -366,19 +359,8 @@ final class RunningNode implements HostProgram {
         peers.use(nextPeers);
         rehearsals.reloaded();
         agent.reload(live.member(postgresSettings, restSettings));
-        reloadedNanos = agent.time().nanos();
-        return waiting;
-    }
 
-    /// Only a cycle that began after the last reload has passed that on to the manager.
-    @Override
-    public boolean hasApplied(HaStatus status) {
-        PostgresManager manager = configs.server().manager();
-        return manager != null
-                && status.viewAtNanos() - reloadedNanos >= 0
-                && manager.pendingRestart(status.settings())
-                        .filter(status.pendingRestart()::equals)
-                        .isPresent();
+        return waiting;
     }
 
     @Override
@@ -428,16 +410,6 @@ final class RunningNode implements HostProgram {
                 .upgradeCheck(postgres.checking())
                 .dcsVoter(live.local().storeListenSetting().isPresent())
                 .build();
-    }
-
-    @Override
-    public boolean isServerOutdated() {
-        Path data = Path.of(String.valueOf(live.local().document().at("postgresql", "data_dir")));
-        return RunningPostmaster.of(data)
-                .filter(server ->
-                        server.isOutdated(
-                                new Preflight(live.local(), System.getenv()).serverProgram()))
-                .isPresent();
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
+import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -29,9 +30,11 @@ import io.tamada.pg.health.Probes;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.ServerRecord;
 import io.tamada.pg.rewind.StoppedWal;
+import io.tamada.pg.server.RunningPostmaster;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -126,6 +129,7 @@ public final class PostgresManager implements PostgresControl {
 
     /// Returns the changes that need a restart once this configuration has been ordered, tried and
     /// installed; empty until then. What the trial has rejected is not waited for. Does not block.
+    @Override
     public Optional<PendingRestart> pendingRestart(ClusterSettings cluster) {
         return parts.configuration.pendingRestart(cluster);
     }
@@ -138,10 +142,30 @@ public final class PostgresManager implements PostgresControl {
         return parts.configuration.check(settings.server(), cluster);
     }
 
-    /// Tells the manager where the members are, so that it can keep out access rules that would
-    /// lock out their replication.
+    @Override
+    public Optional<Boolean> isServerOutdated() {
+        Optional<Path> configured = Optional.ofNullable(parts.binaries.find("postgres"));
+        return Optional.of(
+                RunningPostmaster.of(parts.data.root())
+                        .filter(server -> server.isOutdated(configured))
+                        .isPresent());
+    }
+
+    /// For the engine alone.
     ///
-    /// @param connUrls returns the connection URLs that the members publish
+    /// @hidden
+    @Override
+    @SuppressWarnings({"exports", "InvalidBlockTag"}) // Error Prone does not know `@hidden`.
+    public RecordStorage newRecordStorage() {
+        ServerSettings server = settings.get();
+        return new RecordFile(
+                parts.data.root(),
+                server.scope,
+                server.name(),
+                PostgresSettings.hasUnfinishedBootstrap(server));
+    }
+
+    @Override
     public void useMembers(Supplier<List<String>> connUrls) {
         parts.configuration.useMembers(() ->
                 connUrls.get().stream()

@@ -136,6 +136,10 @@ public final class PostgresSettings {
     /// Whether the data directory holds a bootstrap that has not finished. Its [#DYNAMIC_COPY] may
     /// then be that of another cluster's backup.
     public boolean hasUnfinishedBootstrap() {
+        return hasUnfinishedBootstrap(server);
+    }
+
+    static boolean hasUnfinishedBootstrap(ServerSettings server) {
         DataState state = DataState.read(server);
         return state instanceof DataState.Recovering || state.equals(new DataState.Filling(true));
     }

@@ -144,7 +144,7 @@ final class Wiring {
     private final KeptSession session = new KeptSession(this::openSession);
     private final FileState fileState = new FileState();
     private final Fences fences = new Fences();
-    private final Binaries binaries;
+    final Binaries binaries;
     private final Postmaster postmaster;
     private final DataWriters writers;
     private final OrphanedProcesses orphans;

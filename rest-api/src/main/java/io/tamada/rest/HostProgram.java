@@ -1,7 +1,6 @@
 package io.tamada.rest;
 
 import io.tamada.dcs.peer.MemberObservations;
-import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.rest.internal.ReloadOutcome;
 import java.time.Duration;
@@ -60,19 +59,6 @@ public interface HostProgram {
     /// Resumes the connection poolers once the leader's PostgreSQL is running again, or if it was
     /// not stopped.
     default void resumePoolers() throws InterruptedException {}
-
-    /// Returns whether the installed PostgreSQL version differs from the running one, as after a
-    /// minor upgrade.
-    default boolean isServerOutdated() {
-        return false;
-    }
-
-    /// Returns whether PostgreSQL has the configuration of this status, and the status shows which
-    /// changes need a restart. A host that applies a configuration in the background overrides
-    /// this. Must not block.
-    default boolean hasApplied(HaStatus status) {
-        return true;
-    }
 
     /// Returns the service that checks and remembers dynamic configurations; empty if there is
     /// none.

@@ -3,7 +3,6 @@ package io.tamada.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
-import io.tamada.ha.HaStatus;
 import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -18,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// A member whose host applies the configuration in the background.
+/// A member that applies the configuration in the background.
 class AppliedConfigTest {
 
     private static final String IF_PENDING = "{\"restart_pending\": true}";
@@ -36,16 +35,12 @@ class AppliedConfigTest {
                 RestServer.start(
                         RestSettings.of(ConfigDocument.of(Map.of("listen", "127.0.0.1:0"))),
                         node,
-                        new HostProgram() {
-                            @Override
-                            public void reload() {}
-
-                            @Override
-                            public boolean hasApplied(HaStatus status) {
-                                node.time.advance(Duration.ofSeconds(1));
-                                return secondsLeft.getAndDecrement() <= 0;
-                            }
-                        });
+                        () -> {});
+        node.applied =
+                () -> {
+                    node.time.advance(Duration.ofSeconds(1));
+                    return secondsLeft.getAndDecrement() <= 0;
+                };
     }
 
     @AfterEach

@@ -26,10 +26,12 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class FakeNode implements HaNode {
 
     final ManualTime time = new ManualTime();
+    volatile BooleanSupplier applied = () -> true;
     final StoreFaults faults = new StoreFaults();
     final InMemoryStore keys = new InMemoryStore(time);
     volatile DistributedConfigStore store;
@@ -200,5 +203,15 @@ public final class FakeNode implements HaNode {
     @Override
     public TimeSource time() {
         return time;
+    }
+
+    @Override
+    public boolean hasApplied(HaStatus seen) {
+        return applied.getAsBoolean();
+    }
+
+    @Override
+    public Optional<Boolean> isServerOutdated() {
+        return Optional.of(false);
     }
 }

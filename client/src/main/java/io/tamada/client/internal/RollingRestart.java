@@ -10,8 +10,6 @@ import io.tamada.client.RestartOptions;
 import io.tamada.client.RestartStep;
 import io.tamada.client.RollingRestartOptions;
 import io.tamada.client.SwitchoverRequest;
-import io.tamada.dcs.Json;
-import io.tamada.dcs.JsonException;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -20,6 +18,7 @@ import io.tamada.ha.model.internal.Errors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /// Executes a [RollingPlan]. It keeps no state: the remaining steps are derived from the members.
@@ -73,14 +72,17 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
     }
 
     private boolean isOutdated(MemberStatus member) {
-        try {
-            return access.api().get(member, "live")
-                            instanceof RestReply.Answered(int status, String body, _)
-                    && status == 200
-                    && Boolean.TRUE.equals(Json.parseObject(body).get("server_outdated"));
-        } catch (JsonException e) {
-            return false;
+        Map<String, ?> live = access.api().get(member, "live").report().document();
+        if (live.get("server_outdated") instanceof Boolean outdated) {
+            return outdated;
         }
+        if (live.containsKey("server_outdated")) {
+            throw new InvalidRequest(
+                    Reason.UNSUPPORTED,
+                    "Member %s does not know whether its PostgreSQL binaries have changed, so none was restarted. Restart all members instead"
+                            .formatted(member.name()));
+        }
+        return false;
     }
 
     public OperationResult run(List<RestartStep> steps) {

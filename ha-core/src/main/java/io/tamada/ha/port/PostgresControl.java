@@ -1,19 +1,24 @@
 package io.tamada.ha.port;
 
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
+import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The engine's interface to the local PostgreSQL instance.
@@ -119,6 +124,36 @@ public interface PostgresControl extends AutoCloseable {
     default OrderResult checkSlotCopy(Upstream leader, Set<String> slots, Deadline by)
             throws InterruptedException {
         return OrderResult.DONE;
+    }
+
+    /// Returns the changes that need a restart, once the server has this configuration. Returns
+    /// immediately.
+    ///
+    /// @return empty until then. Without this method, the member never confirms a configuration
+    default Optional<PendingRestart> pendingRestart(ClusterSettings cluster) {
+        return Optional.empty();
+    }
+
+    /// Returns whether a restart would run other binaries, as after a minor upgrade. Checks only
+    /// files.
+    ///
+    /// @return empty if that is unknown
+    default Optional<Boolean> isServerOutdated() {
+        return Optional.empty();
+    }
+
+    /// Says where the members are, so that access rules that would lock out their replication are
+    /// kept out. The agent calls it once, before it starts.
+    ///
+    /// @param connUrls returns the connection URLs that the members publish
+    default void useMembers(Supplier<List<String>> connUrls) {}
+
+    /// Creates the storage in which the member keeps what it knows of the cluster, with its data.
+    ///
+    /// @hidden
+    @SuppressWarnings({"exports", "InvalidBlockTag"}) // Error Prone does not know `@hidden`.
+    default RecordStorage newRecordStorage() {
+        return RecordStorage.NONE;
     }
 
     /// Runs a short operation.

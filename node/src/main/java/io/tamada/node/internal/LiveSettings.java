@@ -5,7 +5,6 @@ import io.tamada.configuration.DynamicReview;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.model.ClusterSettings;
-import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
@@ -79,12 +78,6 @@ public final class LiveSettings {
     public ClusterSettings cluster(ClusterSettings initial) {
         HaAgent running = agent;
         return running == null ? initial : running.status().settings();
-    }
-
-    /// Returns the agent's last view of the cluster; null before the first.
-    public @Nullable ClusterView view() {
-        HaAgent running = agent;
-        return running == null ? null : running.status().view();
     }
 
     /// Sets the agent to notify when the dynamic configuration changes the member settings.

@@ -19,6 +19,7 @@ import io.tamada.node.doctor.LinuxMachine;
 import io.tamada.node.doctor.Machine;
 import io.tamada.node.log.Redactor;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.server.RunningPostmaster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

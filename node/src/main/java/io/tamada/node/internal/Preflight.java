@@ -14,6 +14,7 @@ import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.OwnUser;
 import io.tamada.pg.os.ServerIdentity;
 import io.tamada.pg.os.ServerRecord;
+import io.tamada.pg.server.RunningPostmaster;
 import io.tamada.rest.RestSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -41,6 +41,7 @@ public final class LocalServer {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<ServerAction>> journals = new CopyOnWriteArrayList<>();
     private volatile @Nullable PostgresManager manager;
+    private volatile Supplier<List<String>> members = List::of;
 
     /// Starts without a manager.
     ///
@@ -60,6 +61,7 @@ public final class LocalServer {
         Subscription _ = next.onChange(() -> listeners.forEach(Runnable::run));
         Subscription _ =
                 next.onAction(action -> journals.forEach(journal -> journal.accept(action)));
+        next.useMembers(() -> members.get());
         replace(next);
         return next;
     }
@@ -168,6 +170,11 @@ public final class LocalServer {
             public Subscription onChange(Runnable wakeUp) {
                 listeners.add(wakeUp);
                 return () -> listeners.remove(wakeUp);
+            }
+
+            @Override
+            public void useMembers(Supplier<List<String>> connUrls) {
+                members = connUrls;
             }
 
             @Override

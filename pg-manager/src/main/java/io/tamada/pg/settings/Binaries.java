@@ -65,7 +65,8 @@ public final class Binaries {
                                 + "set postgresql.bin_dir");
     }
 
-    private @Nullable Path find(String program) {
+    /// Returns the executable; null if there is none.
+    public @Nullable Path find(String program) {
         Path binDir = settings.get().binDir;
         Stream<Path> directories =
                 binDir != null

@@ -7,7 +7,6 @@ import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.OperatorRequest.Outcome;
 import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.rest.HostProgram;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;
@@ -34,13 +33,13 @@ final class OperatorEndpoint {
 
     private final HaNode node;
     private final StoreCommands store;
-    private final HostProgram program;
+
     private final Operations operations;
 
-    OperatorEndpoint(HaNode node, StoreCommands store, HostProgram program, Operations operations) {
+    OperatorEndpoint(HaNode node, StoreCommands store, Operations operations) {
         this.node = node;
         this.store = store;
-        this.program = program;
+
         this.operations = operations;
     }
 
@@ -83,7 +82,7 @@ final class OperatorEndpoint {
     private boolean showsPending(HaStatus status) {
         return status.task() != null
                 || status.postgres().running() == null
-                || program.hasApplied(status);
+                || node.hasApplied(status);
     }
 
     /// Returns the timeout for a command.

@@ -188,8 +188,8 @@ public final class ReadEndpoints {
                         node.time().wall(),
                         node.time().nanos(),
                         ProcessHandle.current().pid());
-        document.put("server_outdated", program.isServerOutdated());
-        document.put("config", LiveJson.config(status, program.hasApplied(status)));
+        document.put("server_outdated", node.isServerOutdated().orElse(null));
+        document.put("config", LiveJson.config(status, node.hasApplied(status)));
         return Response.json(200, document);
     }
 

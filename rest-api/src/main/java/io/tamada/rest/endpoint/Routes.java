@@ -68,7 +68,7 @@ public final class Routes implements AutoCloseable {
         trend = new Trend(node);
         operations = new Operations(node.time());
         StoreCommands store = new StoreCommands(node);
-        OperatorEndpoint operator = new OperatorEndpoint(node, store, program, operations);
+        OperatorEndpoint operator = new OperatorEndpoint(node, store, operations);
         ConfigReviewEndpoint review = new ConfigReviewEndpoint(program);
         configCheck = new Turns(1, review::check);
         healthChecks();

@@ -1,9 +1,12 @@
 package io.tamada.ha.port.internal;
 
+import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.internal.StoredRecords;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps a member's [StoredRecords] with its data.
-public interface RecordStorage {
+public interface RecordStorage extends AutoCloseable {
 
     /// Keeps nothing, so the records end with the agent.
     RecordStorage NONE =
@@ -24,4 +27,16 @@ public interface RecordStorage {
     /// Called after every decision. Returns immediately and never fails, because a full or hung
     /// disk must not stop a primary.
     void keep(StoredRecords records);
+
+    /// Starts writing in the background.
+    ///
+    /// @param data returns the system identifier of the member's data; null while there is no data,
+    ///   or a task may be replacing it
+    default void start(Supplier<@Nullable SystemId> data) {}
+
+    /// Reports that a task may have replaced the data, or held back a write. Returns immediately.
+    default void dataChanged() {}
+
+    @Override
+    default void close() {}
 }

@@ -1,9 +1,11 @@
 package io.tamada.ha.port.internal;
 
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
@@ -20,6 +22,7 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -62,6 +65,26 @@ public class RelayedPostgres implements PostgresControl {
     @Override
     public List<Problem> currentProblems() {
         return server.get().currentProblems();
+    }
+
+    @Override
+    public Optional<PendingRestart> pendingRestart(ClusterSettings cluster) {
+        return server.get().pendingRestart(cluster);
+    }
+
+    @Override
+    public Optional<Boolean> isServerOutdated() {
+        return server.get().isServerOutdated();
+    }
+
+    @Override
+    public void useMembers(Supplier<List<String>> connUrls) {
+        server.get().useMembers(connUrls);
+    }
+
+    @Override
+    public RecordStorage newRecordStorage() {
+        return server.get().newRecordStorage();
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.tamada.node;
+package io.tamada.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

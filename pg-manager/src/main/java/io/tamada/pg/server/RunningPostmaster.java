@@ -1,4 +1,4 @@
-package io.tamada.node.internal;
+package io.tamada.pg.server;
 
 import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.os.OsProcess;

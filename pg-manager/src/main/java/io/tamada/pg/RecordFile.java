@@ -1,12 +1,8 @@
-package io.tamada.node;
+package io.tamada.pg;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.peer.RecordDocument;
-import io.tamada.ha.HaEvent;
-import io.tamada.ha.HaNode;
-import io.tamada.ha.HaStatus;
-import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
@@ -28,13 +24,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the [StoredRecords] in the data directory, on a thread of its own.
 ///
 /// The file names its member. It is ignored under another scope or name, as after a clone or a
 /// rewind, and in a backup that a user has restored.
-final class RecordFile implements RecordStorage, AutoCloseable {
+final class RecordFile implements RecordStorage {
 
     private static final System.Logger LOG = System.getLogger(RecordFile.class.getName());
 
@@ -99,36 +96,29 @@ final class RecordFile implements RecordStorage, AutoCloseable {
         }
     }
 
-    /// Keeps the file up to date until closed.
-    void follow(HaNode node) {
-        // A task may have replaced the file, or held back a write.
-        Subscription events =
-                node.listen(event -> {
-                    if (event instanceof HaEvent.StateChanged || event instanceof HaEvent.Decided) {
-                        wakeUps.release();
-                    }
-                });
-        PlatformThreads.start(
-                "cluster-record",
-                () -> {
-                    try (events) {
-                        while (!closed) {
-                            write(node.status());
-                            boolean _ = wakeUps.tryAcquire(REFRESH_SECONDS, TimeUnit.SECONDS);
-                            wakeUps.drainPermits();
-                        }
-                    } catch (InterruptedException _) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+    @Override
+    public void start(Supplier<@Nullable SystemId> data) {
+        PlatformThreads.start("cluster-record", () -> keepWriting(data));
     }
 
-    private void write(HaStatus status) {
-        boolean mayBeReplaced = status.task() != null && !status.postgres().isUp();
-        SystemId data = status.systemId();
-        if (!mayBeReplaced && data != null) {
-            write(data);
+    private void keepWriting(Supplier<@Nullable SystemId> data) {
+        try {
+            while (!closed) {
+                SystemId inPlace = data.get();
+                if (inPlace != null) {
+                    write(inPlace);
+                }
+                boolean _ = wakeUps.tryAcquire(REFRESH_SECONDS, TimeUnit.SECONDS);
+                wakeUps.drainPermits();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
+    }
+
+    @Override
+    public void dataChanged() {
+        wakeUps.release();
     }
 
     /// Writes the latest records, if they belong to this data.

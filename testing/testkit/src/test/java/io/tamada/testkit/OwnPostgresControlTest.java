@@ -1,0 +1,85 @@
+package io.tamada.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.HaAgent;
+import io.tamada.ha.HaAgentBuilder;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.PendingRestart;
+import io.tamada.ha.model.internal.StoredRecords;
+import io.tamada.ha.port.internal.RecordStorage;
+import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.testkit.internal.Eventually;
+import io.tamada.testkit.internal.IdlePostgres;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+/// An agent that a program has assembled takes what it reports from its PostgreSQL control.
+class OwnPostgresControlTest {
+
+    private final List<StoredRecords> kept = new CopyOnWriteArrayList<>();
+    private final HaAgentBuilder builder =
+            LoneAgent.builder(
+                    MemberSettings.of(
+                            MemberName.of("a"), "http://a/patroni", "postgres://a/postgres"),
+                    Duration.ZERO);
+
+    @Test
+    void whatTheControlDoesNotImplementIsUnknown() {
+        try (HaAgent agent = builder.build()) {
+            agent.start();
+            Eventually.await("a running server", () -> agent.status().postgres().isUp());
+
+            assertThat(agent.hasApplied(agent.status())).isFalse();
+            assertThat(agent.isServerOutdated()).isEmpty();
+        }
+    }
+
+    @Test
+    void theControlConfirmsTheConfigurationAndStoresTheRecords() {
+        try (HaAgent agent = builder.postgres(new Complete()).build()) {
+            agent.start();
+            Eventually.await("the confirmation", () -> agent.hasApplied(agent.status()));
+            Eventually.await("a record", () -> !kept.isEmpty());
+
+            assertThat(agent.isServerOutdated()).contains(true);
+        }
+    }
+
+    private final class Complete extends RelayedPostgres {
+
+        Complete() {
+            super(new IdlePostgres(IdlePostgres.Work.taking(Duration.ZERO)));
+        }
+
+        @Override
+        public Optional<PendingRestart> pendingRestart(ClusterSettings cluster) {
+            return Optional.of(PendingRestart.NONE);
+        }
+
+        @Override
+        public Optional<Boolean> isServerOutdated() {
+            return Optional.of(true);
+        }
+
+        @Override
+        public RecordStorage newRecordStorage() {
+            return new RecordStorage() {
+                @Override
+                public StoredRecords read() {
+                    return StoredRecords.NONE;
+                }
+
+                @Override
+                public void keep(StoredRecords records) {
+                    kept.add(records);
+                }
+            };
+        }
+    }
+}
