@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// seconds after every primary change.
 final class Differences {
 
-    private static final AlarmCode CODE = AlarmCode.critical("citus_node_differs");
+    private static final AlarmCode CODE =
+            AlarmCode.critical("citus_node_differs", "Citus does not have a group's address");
 
     /// Citus retries the synchronization of its metadata every 5 s.
     static final Duration GRACE = Duration.ofSeconds(30);

@@ -9,12 +9,24 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// The manual has an entry for every alarm, and no others.
+/// The manual has an entry for every alarm and every Prometheus alert, and no others.
 ///
 /// An entry names its alarm codes in a line such as ``Alarm: `storage_fault` ``.
 class RunbookTest {
 
     private final String runbook = SourceTree.text(Page.FOLDER.resolve("troubleshooting.md"));
+    private final String monitoring = SourceTree.text(Page.FOLDER.resolve("monitoring.md"));
+
+    @Test
+    void everyAlertHasAnEntry() {
+        Path alerts = Path.of("src/main/dist/integrations/prometheus/alerts.yml");
+        String section = monitoring.substring(monitoring.indexOf("\n## Prometheus alerts\n"));
+
+        assertThat(find("(?m)^### (.+)$", section))
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(
+                        find("- alert: (\\w+)", SourceTree.text(alerts)));
+    }
 
     @Test
     void everyAlarmHasAnEntry() {
@@ -25,7 +37,7 @@ class RunbookTest {
                         name -> name.endsWith(".java") && name.contains("/src/main/"))) {
             declared.addAll(
                     find(
-                            "(?:=|AlarmCode\\.)\\s*(?:warning|critical)\\(\\s*\"([a-z_]+)\"\\)",
+                            "(?:=|AlarmCode\\.)\\s*(?:note|warning|critical)\\(\\s*\"([a-z_]+)\"(?:\\)|,\\s*\")",
                             SourceTree.text(file)));
         }
         Set<String> documented = new TreeSet<>();

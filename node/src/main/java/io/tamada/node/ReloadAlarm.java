@@ -9,7 +9,7 @@ import java.util.List;
 final class ReloadAlarm {
     /// It is published without a login, so it does not quote the configuration.
     private static final Problem PROBLEM =
-            AlarmCode.warning("reload_refused")
+            AlarmCode.warning("reload_refused", "Reload was refused")
                     .problem(
                             "the agent has refused its last reload and keeps the previous configuration; it may not start again with its files",
                             "run tamadactl reload CLUSTER to see the cause, correct it, and reload again");

@@ -7,7 +7,8 @@ import java.util.List;
 
 /// The alarm for a password that anyone can look up.
 final class SamplePasswords {
-    private static final AlarmCode CODE = AlarmCode.warning("unsafe_password");
+    private static final AlarmCode CODE =
+            AlarmCode.warning("unsafe_password", "Password is not safe");
 
     private SamplePasswords() {}
 

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// thread-safe.
 final class ClusterChoice {
 
-    static final AlarmCode FOREIGN = AlarmCode.warning("dcs_foreign_server");
+    static final AlarmCode FOREIGN =
+            AlarmCode.warning("dcs_foreign_server", "DCS server of another cluster");
 
     private static final System.Logger LOG = System.getLogger(ClusterChoice.class.getName());
 

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// are also compared between writes.
 final class Routing {
 
-    private static final AlarmCode CODE = AlarmCode.critical("kubernetes_routing_differs");
+    private static final AlarmCode CODE =
+            AlarmCode.critical(
+                    "kubernetes_routing_differs", "Kubernetes does not route to the member");
     private static final Duration GRACE = Duration.ofSeconds(15);
 
     /// The maximum time for which a correction may delay a lease result or a read.

@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 /// beside it would get a second, empty database.
 final class Founding {
     private static final System.Logger LOG = System.getLogger(Founding.class.getName());
-    private static final AlarmCode WAITING = AlarmCode.critical("dcs_awaits_partners");
+    private static final AlarmCode WAITING =
+            AlarmCode.critical("dcs_awaits_partners", "Voter awaits its partners");
     private static final int CENSUS_MILLIS = 1_000;
     private static final Duration PAUSE = Duration.ofMillis(100);
 

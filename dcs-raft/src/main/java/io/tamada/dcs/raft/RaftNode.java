@@ -58,7 +58,8 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     /// log, because the library discards only the entries before the previous one.
     private static final long LOG_BYTES_MAX = 4 << 20;
 
-    private static final AlarmCode NOT_VOTING = AlarmCode.critical("dcs_voter_without_data");
+    private static final AlarmCode NOT_VOTING =
+            AlarmCode.critical("dcs_voter_without_data", "Voter has no data");
 
     /// Longer than a node needs to join an intact group.
     private static final Duration CATCH_UP = Duration.ofSeconds(10);

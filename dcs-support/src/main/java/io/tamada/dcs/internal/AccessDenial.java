@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 public final class AccessDenial {
 
     /// The DCS rejected the login, or the permission to read.
-    public static final AlarmCode CODE = AlarmCode.critical("dcs_access_denied");
+    public static final AlarmCode CODE =
+            AlarmCode.critical("dcs_access_denied", "DCS denies access");
 
     private volatile @Nullable String error;
 

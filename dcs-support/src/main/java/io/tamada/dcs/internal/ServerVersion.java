@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class ServerVersion {
     /// A server is older than the backend supports.
-    public static final AlarmCode TOO_OLD = AlarmCode.warning("dcs_too_old");
+    public static final AlarmCode TOO_OLD = AlarmCode.warning("dcs_too_old", "DCS is too old");
 
     private static final Pattern NUMBER = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -16,7 +16,8 @@ import java.util.Optional;
 /// certificate, so nothing else shows an expiry until a failover needs new ones.
 public final class CertificateExpiry {
 
-    private static final AlarmCode EXPIRING = AlarmCode.warning("certificate_expiring");
+    private static final AlarmCode EXPIRING =
+            AlarmCode.warning("certificate_expiring", "Certificate expires");
     private static final Duration NOTICE = Duration.ofDays(14);
 
     /// Short-lived certificates are renewed close to their expiry, so the notice is at most this

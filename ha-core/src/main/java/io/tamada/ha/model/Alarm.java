@@ -9,22 +9,35 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A [Problem] that a member publishes. Programs read the code; the texts are for people.
+/// A [Finding] that a member publishes. Programs read the code; the texts are for people.
 ///
 /// @param code the ID of an [AlarmCode], possibly one that only a later release knows
 /// @param since since when the member has had an alarm with this code; null if unknown
 public record Alarm(
         String code, Severity severity, @Nullable Instant since, String message, String remedy) {
 
+    /// How urgent a [Finding] is, in ascending order.
     public enum Severity {
-        /// The member does its job, but something around it does not.
+        /// Nobody needs to act: the work is planned, or the condition ends by itself.
+        NOTE,
+        /// Someone should act today.
         WARNING,
-        /// The member does not do its job as a primary or standby.
+        /// Writes are stopped, data is at risk, or the member does not do its job.
         CRITICAL;
 
         /// Returns the name under which it is published.
         public String text() {
             return name().toLowerCase(Locale.ROOT);
+        }
+
+        /// Reads a published name. An unknown name is taken as critical, so that it is not
+        /// overlooked.
+        public static Severity parse(String text) {
+            return switch (text) {
+                case "note" -> NOTE;
+                case "warning" -> WARNING;
+                default -> CRITICAL;
+            };
         }
     }
 
@@ -34,7 +47,7 @@ public record Alarm(
 
     /// Returns the message and the remedy as one sentence.
     public String text() {
-        return new AlarmCode(code, severity).problem(message, remedy).text();
+        return Finding.text(message, remedy);
     }
 
     /// Returns the JSON form.
@@ -70,7 +83,7 @@ public record Alarm(
         }
         return new Alarm(
                 Objects.toString(fields.get("code"), AlarmCode.OTHER.id()),
-                "warning".equals(fields.get("severity")) ? Severity.WARNING : Severity.CRITICAL,
+                Severity.parse(String.valueOf(fields.get("severity"))),
                 since,
                 Objects.toString(fields.get("message"), ""),
                 Objects.toString(fields.get("remedy"), ""));

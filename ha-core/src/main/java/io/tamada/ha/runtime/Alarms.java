@@ -103,6 +103,7 @@ final class Alarms {
                             .problem(
                                     Abridged.text(problem.message()),
                                     CLUSTER.matcher(problem.remedy()).replaceAll("$1 " + cluster))
+                            .as(problem.severity())
                             .since(began));
         }
         String text = text(alarms);

@@ -39,13 +39,13 @@ final class FailedActions {
         orders =
                 new Reconciler(
                         time,
-                        AlarmCode.critical("order_failed"),
+                        AlarmCode.critical("order_failed", "Action on PostgreSQL keeps failing"),
                         GRACE,
                         "fix the cause, and the agent will retry automatically");
         writes =
                 new Reconciler(
                         time,
-                        AlarmCode.critical("dcs_write_refused"),
+                        AlarmCode.critical("dcs_write_refused", "DCS refuses a write"),
                         GRACE,
                         "check this member's permissions in the DCS, and the free space there");
     }

@@ -38,10 +38,12 @@ public record UpgradeRecord(
         boolean unfenced) {
 
     /// The alarm of the held standby, which is stopped until the operator decides.
-    public static final AlarmCode UNFINISHED = AlarmCode.warning("upgrade_unfinished");
+    public static final AlarmCode UNFINISHED =
+            AlarmCode.warning("upgrade_unfinished", "Major upgrade is not finished");
 
     /// An upgrade or a rollback has stalled.
-    public static final AlarmCode STALLED = AlarmCode.critical("upgrade_stalled");
+    public static final AlarmCode STALLED =
+            AlarmCode.critical("upgrade_stalled", "Major upgrade has stalled");
 
     /// The record is read in every HA cycle, so it stays small.
     private static final int NOTE_MAX = 2000;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class ReconcilerTest {
 
-    private static final AlarmCode CODE = AlarmCode.warning("port_differs");
+    private static final AlarmCode CODE = AlarmCode.warning("port_differs", "A test");
     private static final Duration GRACE = Duration.ofSeconds(30);
 
     private Duration now = Duration.ZERO;

@@ -16,11 +16,16 @@ record PoolerAlarms(
         Reconciler login,
         Reconciler sharing) {
 
-    static final AlarmCode UNREACHABLE = AlarmCode.warning("pooler_unreachable");
-    static final AlarmCode MISDIRECTED = AlarmCode.warning("pooler_misdirected");
-    static final AlarmCode PAUSED = AlarmCode.warning("pooler_paused");
-    static final AlarmCode LOGIN_NEEDS_DATABASE = AlarmCode.warning("pooler_login_needs_database");
-    static final AlarmCode ADDRESS_SHARED = AlarmCode.warning("pooler_address_shared");
+    static final AlarmCode UNREACHABLE =
+            AlarmCode.warning("pooler_unreachable", "PgBouncer cannot be controlled");
+    static final AlarmCode MISDIRECTED =
+            AlarmCode.warning("pooler_misdirected", "PgBouncer does not connect to the primary");
+    static final AlarmCode PAUSED = AlarmCode.warning("pooler_paused", "PgBouncer is paused");
+    static final AlarmCode LOGIN_NEEDS_DATABASE =
+            AlarmCode.warning(
+                    "pooler_login_needs_database", "The login to PgBouncer needs the database");
+    static final AlarmCode ADDRESS_SHARED =
+            AlarmCode.warning("pooler_address_shared", "PgBouncer processes share an address");
 
     private static final Duration GRACE = Duration.ofSeconds(2);
 

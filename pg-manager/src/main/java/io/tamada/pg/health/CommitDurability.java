@@ -24,7 +24,9 @@ record CommitDurability(List<String> scopes, List<String> subscriptions) {
 
     static final CommitDurability NONE = new CommitDurability(List.of(), List.of());
 
-    private static final AlarmCode SUBSCRIPTION = AlarmCode.warning("subscription_not_synchronous");
+    private static final AlarmCode SUBSCRIPTION =
+            AlarmCode.warning(
+                    "subscription_not_synchronous", "Subscription does not wait for a standby");
 
     /// Citus moves a shard with a subscription, and starts again after a failover.
     private static final String OF_SUBSCRIPTIONS =

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// member as the target or as the source. The server runs for years without showing it.
 final class RepairOutlook {
 
-    private static final AlarmCode REPAIR_WOULD_FAIL = AlarmCode.warning("repair_would_fail");
+    private static final AlarmCode REPAIR_WOULD_FAIL =
+            AlarmCode.warning("repair_would_fail", "A rewind or a clone would fail");
 
     /// While the directory has the same names and no problem, only one check in so many searches
     /// it.

@@ -24,7 +24,7 @@ enum ServerCondition {
     /// With an invalid line in any file, a reload applies nothing or skips that line, and the next
     /// start fails. A parameter that only needs a restart is reported as a pending restart.
     FILES(
-            AlarmCode.critical("configuration_file_invalid"),
+            AlarmCode.critical("configuration_file_invalid", "Configuration file is invalid"),
             "correct the file and run tamadactl reload; PostgreSQL would not start with it") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
@@ -41,7 +41,7 @@ enum ServerCondition {
 
     /// `ALTER SYSTEM` takes precedence over `postgresql.conf`, and is copied to new standbys.
     PARAMETERS(
-            AlarmCode.warning("parameter_overridden"),
+            AlarmCode.warning("parameter_overridden", "Parameter is overridden"),
             "run ALTER SYSTEM RESET for it and reload, or put the value into postgresql.parameters") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
@@ -79,7 +79,7 @@ enum ServerCondition {
     /// One invalid line makes a reload keep all the old rules. A line that was parsed can have a
     /// harmless error, such as `hostssl` without SSL.
     ACCESS_RULES(
-            AlarmCode.critical("access_rules_not_loaded"),
+            AlarmCode.critical("access_rules_not_loaded", "Access rules are not loaded"),
             "correct the line and run tamadactl reload; until then the previous rules apply, and with an invalid pg_hba.conf PostgreSQL would not start") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
@@ -112,7 +112,7 @@ enum ServerCondition {
     /// A primary refuses writes shortly before an ID wraps around. PostgreSQL warns from the same
     /// age on, but only in its log and to the clients.
     WRAPAROUND(
-            AlarmCode.warning("wraparound_near"),
+            AlarmCode.warning("wraparound_near", "Primary refuses writes"),
             "end old transactions, prepared transactions and unused slots, then run VACUUM in the databases with the highest age(datfrozenxid) or mxid_age(datminmxid)") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
@@ -128,7 +128,7 @@ enum ServerCondition {
 
     /// A standby that is refused shows nowhere on its source, except as an inactive slot.
     WAL_SENDERS(
-            AlarmCode.warning("wal_senders_exhausted"),
+            AlarmCode.warning("wal_senders_exhausted", "All WAL senders are in use"),
             "increase max_wal_senders and restart all members, or disconnect a consumer in pg_stat_replication") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
@@ -255,7 +255,7 @@ enum ServerCondition {
 
     /// A failover slot gives its consumer no change until every listed slot has confirmed it.
     DECODING(
-            AlarmCode.critical("logical_decoding_blocked"),
+            AlarmCode.critical("logical_decoding_blocked", "Logical decoding is blocked"),
             "start that standby; if the list is your own, correct it, or set synchronous_mode and manage_synchronized_standby_slots so that it follows the synchronous standbys") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
@@ -278,7 +278,7 @@ enum ServerCondition {
     /// A minor update can bring this list, and only the consumer gets the error. A standby's copy
     /// of a slot is advanced without its plugin. A former primary has an empty list on purpose.
     PLUGINS(
-            AlarmCode.warning("output_plugin_not_allowed"),
+            AlarmCode.warning("output_plugin_not_allowed", "Output plugin is not allowed"),
             "add the plugin to output_plugin_libraries in postgresql.parameters") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {

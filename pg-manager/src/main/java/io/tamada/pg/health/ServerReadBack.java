@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// them. Only an operator can end a difference, so there is no order to give.
 public final class ServerReadBack {
 
-    private static final AlarmCode EDITED = AlarmCode.warning("configuration_file_edited");
+    private static final AlarmCode EDITED =
+            AlarmCode.warning("configuration_file_edited", "Configuration file was edited");
 
     private static final String APPLY_DELAY = "recovery_min_apply_delay";
 

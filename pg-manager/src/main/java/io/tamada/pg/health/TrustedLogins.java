@@ -15,7 +15,8 @@ import java.util.Objects;
 /// them, so the agent does not remove them.
 final class TrustedLogins {
 
-    private static final AlarmCode CODE = AlarmCode.warning("local_users_trusted");
+    private static final AlarmCode CODE =
+            AlarmCode.warning("local_users_trusted", "Every local user is trusted");
 
     private TrustedLogins() {}
 

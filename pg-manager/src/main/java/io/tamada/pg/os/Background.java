@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 /// Owns the [Job]s that watch and maintain the server beside the HA loop. A check that keeps
 /// failing would otherwise look like one that finds nothing, so it raises an alarm.
 public final class Background implements AutoCloseable {
-    public static final AlarmCode CHECK_FAILED = AlarmCode.warning("check_failed");
+    public static final AlarmCode CHECK_FAILED =
+            AlarmCode.warning("check_failed", "A check cannot run");
 
     private final TimeSource time;
     private final List<Job> jobs = new CopyOnWriteArrayList<>();

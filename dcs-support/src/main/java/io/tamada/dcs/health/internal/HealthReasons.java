@@ -29,31 +29,49 @@ import org.jspecify.annotations.Nullable;
 public final class HealthReasons {
 
     /// Automatic failover is disabled.
-    public static final AlarmCode PAUSED = AlarmCode.warning("cluster_paused");
+    public static final AlarmCode PAUSED =
+            AlarmCode.warning("cluster_paused", "Failover would fail");
 
     /// A member does not respond.
-    public static final AlarmCode UNREACHABLE = AlarmCode.critical("member_unreachable");
+    public static final AlarmCode UNREACHABLE =
+            AlarmCode.critical("member_unreachable", "Member is missing, unreachable or down");
 
     /// The caller does not accept a member's certificate, so it has not asked that member.
-    public static final AlarmCode NOT_CHECKED = AlarmCode.warning("member_not_checked");
+    public static final AlarmCode NOT_CHECKED =
+            AlarmCode.warning("member_not_checked", "Member was not checked");
 
-    public static final AlarmCode LEADER_DOWN = AlarmCode.critical("leader_down");
-    static final AlarmCode SEVERAL_LEADERS = AlarmCode.critical("several_leaders");
-    public static final AlarmCode VOTER_LOST = AlarmCode.critical("dcs_voter_lost");
-    public static final AlarmCode FEW_SYNC_STANDBYS = AlarmCode.warning("too_few_sync_standbys");
-    public static final AlarmCode FAILSAFE_ACTIVE = AlarmCode.critical("failsafe_active");
-    public static final AlarmCode NO_FAILOVER = AlarmCode.critical("no_failover_candidate");
-    public static final AlarmCode MISSING = AlarmCode.warning("member_missing");
+    public static final AlarmCode LEADER_DOWN =
+            AlarmCode.critical("leader_down", "Leader does not serve");
+    static final AlarmCode SEVERAL_LEADERS =
+            AlarmCode.critical("several_leaders", "Several members lead");
+    public static final AlarmCode VOTER_LOST =
+            AlarmCode.critical("dcs_voter_lost", "Voter of the embedded DCS is lost");
+    public static final AlarmCode FEW_SYNC_STANDBYS =
+            AlarmCode.warning("too_few_sync_standbys", "Too few synchronous standbys");
+    public static final AlarmCode FAILSAFE_ACTIVE =
+            AlarmCode.critical("failsafe_active", "Failover would fail");
+    public static final AlarmCode NO_FAILOVER =
+            AlarmCode.critical("no_failover_candidate", "Failover would fail");
+    public static final AlarmCode MISSING =
+            AlarmCode.warning("member_missing", "Member is missing, unreachable or down");
 
-    public static final AlarmCode DOWN = AlarmCode.critical("member_down");
-    public static final AlarmCode NOT_REPLICATING = AlarmCode.critical("replication_broken");
-    public static final AlarmCode OTHER_TIMELINE = AlarmCode.critical("on_other_timeline");
-    public static final AlarmCode LAGGING = AlarmCode.warning("replication_lag");
-    static final AlarmCode SLOW_FAILOVER = AlarmCode.warning("slow_failover");
-    public static final AlarmCode NOT_PROMOTABLE = AlarmCode.warning("promotion_obstacle");
+    public static final AlarmCode DOWN =
+            AlarmCode.critical("member_down", "Member is missing, unreachable or down");
+    public static final AlarmCode NOT_REPLICATING =
+            AlarmCode.critical("replication_broken", "Standby is not fit to take over");
+    public static final AlarmCode OTHER_TIMELINE =
+            AlarmCode.critical("on_other_timeline", "Standby is not fit to take over");
+    public static final AlarmCode LAGGING =
+            AlarmCode.warning("replication_lag", "Standby is not fit to take over");
+    static final AlarmCode SLOW_FAILOVER =
+            AlarmCode.warning("slow_failover", "A failover would be slow");
+    public static final AlarmCode NOT_PROMOTABLE =
+            AlarmCode.warning("promotion_obstacle", "Standby is not fit to take over");
 
-    static final AlarmCode LACKS_SETTING = AlarmCode.warning("candidate_lacks_setting");
-    static final AlarmCode NOT_REHEARSED = AlarmCode.warning("not_rehearsed");
+    static final AlarmCode LACKS_SETTING =
+            AlarmCode.warning("candidate_lacks_setting", "Candidate lacks a setting");
+    static final AlarmCode NOT_REHEARSED =
+            AlarmCode.warning("not_rehearsed", "Failover is not rehearsed yet");
 
     private final HealthFacts facts;
     private final Advice advice;

@@ -18,9 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// The rehearsals that the members report. A failure counts only if its target is seen to run;
 /// otherwise that is the reason.
 public final class RehearsedRoutes {
-    public static final AlarmCode REQUEST_FAILS = AlarmCode.critical("peer_request_failed");
-    public static final AlarmCode ADDRESS_UNUSABLE = AlarmCode.critical("connect_address_unusable");
-    static final AlarmCode REWIND_REFUSED = AlarmCode.warning("rewind_login_refused");
+    public static final AlarmCode REQUEST_FAILS =
+            AlarmCode.critical("peer_request_failed", "A rehearsal has failed");
+    public static final AlarmCode ADDRESS_UNUSABLE =
+            AlarmCode.critical("connect_address_unusable", "A rehearsal has failed");
+    static final AlarmCode REWIND_REFUSED =
+            AlarmCode.warning("rewind_login_refused", "A rehearsal has failed");
 
     record Entry(MemberName from, MemberName to, Route route, Rehearsal outcome) {
         AlarmCode code() {

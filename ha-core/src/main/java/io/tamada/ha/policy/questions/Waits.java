@@ -46,7 +46,8 @@ public final class Waits {
                     Rule.RACE_BACKOFF,
                     Rule.WAIT_FOR_MEMBERS);
 
-    private static final AlarmCode AWAITS_RESTORE = AlarmCode.critical("awaits_restore");
+    private static final AlarmCode AWAITS_RESTORE =
+            AlarmCode.critical("awaits_restore", "A member is set to restore");
 
     private Waits() {}
 

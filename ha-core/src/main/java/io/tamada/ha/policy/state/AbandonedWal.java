@@ -25,7 +25,8 @@ public record AbandonedWal(MemberName holder, Lsn from, Lsn to, long atNanos) {
     /// Nothing repairs the loss, so the alarm ends by itself.
     private static final Duration REPORTED_FOR = Duration.ofHours(1);
 
-    private static final AlarmCode WAL_ABANDONED = AlarmCode.warning("wal_abandoned");
+    private static final AlarmCode WAL_ABANDONED =
+            AlarmCode.warning("wal_abandoned", "A failover gave up WAL");
 
     /// Returns the alarm of the new primary; null if its election has abandoned no WAL.
     public static @Nullable Problem problem(Observed seen, @Nullable AbandonedWal wal) {

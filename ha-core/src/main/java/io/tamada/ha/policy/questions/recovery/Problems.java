@@ -37,7 +37,8 @@ public final class Problems {
 
     private static final String UNAUTHORIZED = "this server was promoted without the leader lease";
 
-    private static final AlarmCode HOST_FAULT = AlarmCode.critical("host_fault");
+    private static final AlarmCode HOST_FAULT =
+            AlarmCode.critical("host_fault", "The host keeps the agent from working");
 
     /// A program is often slow for a moment, as after a crash.
     private static final Duration LASTING = Duration.ofSeconds(10);

@@ -1,0 +1,50 @@
+package io.tamada.ha.model;
+
+import io.tamada.ha.model.Alarm.Severity;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/// Something that a check has found, and what to do about it. Its source reports it for as long as
+/// it lasts. The agent publishes its own findings as [Alarm]s.
+///
+/// @param severity that of the code, unless the circumstances call for another
+/// @param subject the member, setting or other thing that it is about; empty for the member or
+///   cluster that was checked
+/// @param message what is wrong, with the real error
+/// @param remedy what to do; empty if there is nothing to do, or if the message says it
+public record Finding(
+        AlarmCode code, Severity severity, String subject, String message, String remedy)
+        implements Problem {
+
+    /// Returns this finding about the given subject.
+    @Override
+    public Finding about(String other) {
+        return new Finding(code, severity, other, message, remedy);
+    }
+
+    /// Returns this finding with the given severity.
+    @Override
+    public Finding as(Severity other) {
+        return new Finding(code, other, subject, message, remedy);
+    }
+
+    public boolean isCritical() {
+        return severity == Severity.CRITICAL;
+    }
+
+    /// Returns the message and the remedy as one sentence.
+    @Override
+    public String text() {
+        return text(message, remedy);
+    }
+
+    static String text(String message, String remedy) {
+        return remedy.isEmpty() ? message : message + "; " + remedy;
+    }
+
+    /// Returns this finding as an alarm that began at the given time, which is null if unknown.
+    @Override
+    public Alarm since(@Nullable Instant time) {
+        return new Alarm(code.id(), severity, time, message, remedy);
+    }
+}
