@@ -177,9 +177,10 @@ spec:
             # An IPv6 address needs the brackets, and they are dropped from an IPv4 address.
             - {name: PATRONI_POSTGRESQL_CONNECT_ADDRESS, value: '[$(POD_IP)]:5432'}
             - {name: PATRONI_RESTAPI_CONNECT_ADDRESS, value: '[$(POD_IP)]:8008'}
-            - {name: PATRONI_SUPERUSER_PASSWORD, valueFrom: {secretKeyRef: {name: demo-passwords, key: superuser}}}
-            - {name: PATRONI_REPLICATION_PASSWORD, valueFrom: {secretKeyRef: {name: demo-passwords, key: replication}}}
-            - {name: PATRONI_RESTAPI_PASSWORD, valueFrom: {secretKeyRef: {name: demo-passwords, key: rest}}}
+            # The kubelet updates these files when the Secret changes, and a reload reads them again.
+            - {name: PATRONI_SUPERUSER_PASSWORD_FILE, value: /etc/tamada-passwords/superuser}
+            - {name: PATRONI_REPLICATION_PASSWORD_FILE, value: /etc/tamada-passwords/replication}
+            - {name: PATRONI_RESTAPI_PASSWORD_FILE, value: /etc/tamada-passwords/rest}
           # Gives the agent five minutes to start on an overloaded node.
           startupProbe:
             tcpSocket: {port: rest}
@@ -200,9 +201,13 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/postgresql/data}
             - {name: settings, mountPath: /etc/tamada}
+            - {name: passwords, mountPath: /etc/tamada-passwords, readOnly: true}
       volumes:
         - name: settings
           configMap: {name: demo-settings}
+        - name: passwords
+          # Mode 0440: readable by the group in fsGroup.
+          secret: {secretName: demo-passwords, defaultMode: 288}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -57,7 +57,11 @@ public final class Catalogue {
         new TreeMap<>(stores)
                 .forEach(
                         (section, described) -> all.addAll(BackendSettings.of(section, described)));
-        settings = List.copyOf(all);
+        settings =
+                all.stream()
+                        .flatMap(each ->
+                                each.secret() ? Stream.of(each, each.file()) : Stream.of(each))
+                        .toList();
         for (Setting setting : settings) {
             if (setting.layer() != Layer.DYNAMIC) {
                 place(localRoot, setting);

@@ -5,12 +5,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the local configuration at startup and on each reload.
 ///
 /// The environment is captured when the reader is created.
 public final class ConfigurationReader {
+
+    private static final Pattern AGENT_ONLY =
+            Pattern.compile(
+                    "(postgresql|pgbouncer)\\..*|restapi\\.(keyfile|authentication\\.alternate)_.*");
 
     private final DcsProviders providers;
     private final Catalogue catalogue;
@@ -65,22 +70,40 @@ public final class ConfigurationReader {
     }
 
     private LocalConfiguration read(LocalSources from, Findings findings) {
-        return new LocalConfiguration(from.read(findings), catalogue, providers, findings);
+        PlacedDocument given = SecretFiles.read(catalogue, from.read(findings), findings);
+        return new LocalConfiguration(given, catalogue, providers, findings);
     }
 
     /// Returns the settings without validation, for tools that use only some of them. Values are
     /// interpreted as the agent interprets them.
+    ///
+    /// The file of a secret that only the agent uses need not be readable.
     public GivenSettings given() {
         Findings findings = new Findings();
-        PlacedDocument given =
-                Interpreter.local(catalogue, sources.strict().given(findings), new Findings());
+        Findings files = new Findings();
+        PlacedDocument given = SecretFiles.read(catalogue, sources.strict().given(findings), files);
+        files.all().stream()
+                .filter(each -> !AGENT_ONLY.matcher(each.path()).matches())
+                .forEach(findings::add);
+        return interpreted(given, findings);
+    }
+
+    /// Like [#given()], but keeps the names of the secrets' files, and does not open them.
+    public GivenSettings givenWithoutSecretFiles() {
+        Findings findings = new Findings();
+        return interpreted(sources.strict().given(findings), findings);
+    }
+
+    private GivenSettings interpreted(PlacedDocument written, Findings findings) {
+        PlacedDocument given = Interpreter.local(catalogue, written, new Findings());
         return new GivenSettings(given.document(), findings.of(Finding.Severity.REFUSED));
     }
 
     /// Returns only the settings from the environment, with any errors in them.
     public GivenSettings environment() {
         Findings findings = new Findings();
-        PlacedDocument given = sources.strict().environment(findings);
+        PlacedDocument given =
+                SecretFiles.read(catalogue, sources.strict().environment(findings), findings);
         return new GivenSettings(given.document(), findings.of(Finding.Severity.REFUSED));
     }
 

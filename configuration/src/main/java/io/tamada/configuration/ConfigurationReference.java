@@ -42,6 +42,15 @@ public final class ConfigurationReference {
 
             If no file is specified, `PATRONI_CONFIGURATION` can hold a complete YAML document. The other variables are then ignored.
 
+            ## Secrets from files
+
+            Every secret setting can name a file instead: `password_file` for `password`, and `PATRONI_SUPERUSER_PASSWORD_FILE` for
+            `PATRONI_SUPERUSER_PASSWORD`. One final line break is not part of the secret. The file of a mapping holds YAML.
+
+            A reload reads the file again. A file that is missing or empty is an error, and so are both forms together, even if one is a variable.
+            A running member then keeps its previous configuration. A path in the dynamic configuration or in `bootstrap.dcs` is never opened.
+            `tamadactl` must be able to read the files of the DCS section, of `ctl` and of the REST API's password.
+
             ## User-defined keys
 
             `bootstrap.method` and `postgresql.create_replica_methods` can name custom sections with these keys:

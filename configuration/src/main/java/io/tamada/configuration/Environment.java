@@ -275,7 +275,7 @@ public final class Environment {
             if (catalogue.stores().contains(section)
                     && under.at(section) == null
                     && root.get(section) instanceof Map<?, ?> map
-                    && Set.of("username", "password").containsAll(map.keySet())) {
+                    && Set.of("username", "password", "password_file").containsAll(map.keySet())) {
                 root.remove(section);
             }
         }

@@ -174,7 +174,7 @@ final class LocalSources {
         return PlacedDocument.empty(place);
     }
 
-    private static String reason(IOException e) {
+    static String reason(IOException e) {
         return switch (e) {
             case java.nio.file.AccessDeniedException _ -> "permission denied";
             case java.nio.file.NoSuchFileException _ -> "no such file or directory";

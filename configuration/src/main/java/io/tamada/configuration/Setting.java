@@ -144,6 +144,17 @@ public record Setting(
         return new Setting(path, type, standard, layer, effect, need, variable, true, doc);
     }
 
+    /// Returns the setting that names a file with the value of this secret.
+    Setting file() {
+        Setting file =
+                local(
+                                name() + "_file",
+                                new ValueType.FilePath(false),
+                                "[File](#secrets-from-files) that holds `" + path.getLast() + "`.")
+                        .with(effect);
+        return variable == null ? file : file.env(variable + "_FILE");
+    }
+
     /// Returns the keys joined by dots.
     public String name() {
         return String.join(".", path);

@@ -1,0 +1,99 @@
+package io.tamada.configuration;
+
+import io.tamada.configuration.PlacedDocument.Spot;
+import io.tamada.ha.limits.Input;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.internal.Errors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Replaces each setting that names the file of a secret, such as `password_file`, by the secret.
+/// No other code sees the difference between the two forms.
+///
+/// Only the paths of local settings are looked at. A path in `bootstrap.dcs` or in the DCS is never
+/// opened: whoever can write there could otherwise make a member send any file as a password.
+final class SecretFiles {
+
+    private SecretFiles() {}
+
+    /// Returns the configuration with the secrets in place of the names of their files. Errors are
+    /// added to the findings.
+    static PlacedDocument read(Catalogue catalogue, PlacedDocument given, Findings findings) {
+        String store = catalogue.storeOf(given.document());
+        PlacedDocument result = given;
+        for (Setting setting : catalogue.settings()) {
+            String section = setting.path().getFirst();
+            boolean unused = catalogue.stores().contains(section) && !section.equals(store);
+            if (setting.secret() && !unused) {
+                result = read(setting, result, findings);
+            }
+        }
+        return result;
+    }
+
+    private static PlacedDocument read(Setting secret, PlacedDocument given, Findings findings) {
+        Setting file = secret.file();
+        Object name = at(given, file);
+        if (name == null) {
+            return given;
+        }
+        Place place = given.placeOf(file.path());
+        if (at(given, secret) != null) {
+            findings.refuse(
+                    place,
+                    file.name(),
+                    "%s is also set, in %s; remove one of them"
+                            .formatted(secret.name(), given.placeOf(secret.path()).source()));
+            return given;
+        }
+        if (!file.type().accepts(name)) {
+            findings.refuse(place, file.name(), "expected " + file.type().allowed());
+            return given;
+        }
+        try {
+            Object value = value(secret, Path.of(name.toString()));
+            ConfigDocument document =
+                    given.document()
+                            .patched(LegacyLayout.tree(secret.path(), value))
+                            .patched(LegacyLayout.tree(file.path(), null));
+            Map<List<String>, Spot> spots = new HashMap<>(given.spots());
+            spots.put(secret.path(), new Spot(given.keyOf(file.path()), Place.of(name.toString())));
+            return new PlacedDocument(given.source(), document, spots);
+        } catch (Input.Refused e) {
+            findings.refuse(place, file.name(), name + " is " + Errors.text(e));
+        } catch (IOException e) {
+            findings.refuse(
+                    place, file.name(), "cannot read " + name + ": " + LocalSources.reason(e));
+        }
+        return given;
+    }
+
+    private static Object value(Setting secret, Path file) throws IOException {
+        // Opening a named pipe would block the reload.
+        if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
+            throw new Input.Refused("not a regular file");
+        }
+        String text = Input.text(file).replaceFirst("\r?\n\\z", "");
+        if (text.isEmpty()) {
+            throw new Input.Refused("empty; write the secret into it, or remove the setting");
+        }
+        if (!(secret.type() instanceof ValueType.Mapping)) {
+            return text;
+        }
+        // The parser's own messages are dropped, because they could quote the secret.
+        if (YamlReader.value(file.toString(), text, new Findings()) instanceof Map<?, ?> mapping) {
+            return mapping;
+        }
+        throw new Input.Refused("not a YAML mapping; expected lines of the form 'key: value'");
+    }
+
+    private static @Nullable Object at(PlacedDocument given, Setting setting) {
+        return given.document().at(setting.path().toArray(String[]::new));
+    }
+}

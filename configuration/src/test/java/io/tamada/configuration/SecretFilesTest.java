@@ -1,0 +1,131 @@
+package io.tamada.configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.testkit.internal.ShelfConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SecretFilesTest {
+
+    private static final String SUPERUSER = "postgresql.authentication.superuser.password";
+
+    @TempDir private Path directory;
+    private Path secret;
+
+    @BeforeEach
+    void nameTheFile() {
+        secret = directory.resolve("secret");
+    }
+
+    /// Returns a reader of a configuration in which the file replaces this password.
+    private ConfigurationReader withFileFor(String password) {
+        String yaml =
+                ShelfConfiguration.COMPLETE.replace(
+                        "password: open-sesame-" + password, "password_file: " + secret);
+        return Configurations.reader(ShelfConfiguration.write(directory, yaml), Map.of());
+    }
+
+    private static String refusal(LocalConfiguration local) {
+        assertThat(local.isRefused()).isTrue();
+        return local.findings().getFirst().toString();
+    }
+
+    @Test
+    void eachReadTakesTheFileWithoutOneFinalLineBreak() throws IOException {
+        ConfigurationReader reader = withFileFor("super");
+        for (var each :
+                Map.of("010\n", "010", "no\r\n", "no", " a b ", " a b ", "x\n\n", "x\n")
+                        .entrySet()) {
+            Files.writeString(secret, each.getKey());
+            LocalConfiguration local = reader.read();
+            assertThat(local.document().at(SUPERUSER)).isEqualTo(each.getValue());
+            assertThat(local.secrets()).contains(each.getValue()).doesNotContain(secret.toString());
+        }
+    }
+
+    @Test
+    void aVariableNamesTheFileOfABackendsSecret() throws IOException {
+        Files.writeString(secret, "from-file\n");
+        LocalConfiguration local =
+                Configurations.read(
+                        directory,
+                        ShelfConfiguration.COMPLETE.replace("password: open-sesame-shelf", ""),
+                        Map.of("PATRONI_SHELF_PASSWORD_FILE", secret.toString()));
+        assertThat(local.findings()).isEmpty();
+        assertThat(local.document().section("shelf").root())
+                .isEqualTo(Map.of("host", "10.0.0.9", "password", "from-file"));
+    }
+
+    @Test
+    void aFileWithoutASecretIsRefused() throws IOException {
+        ConfigurationReader reader = withFileFor("super");
+        assertThat(refusal(reader.read()))
+                .contains(SUPERUSER + "_file", "cannot read " + secret + ": no such file");
+        Files.writeString(secret, "\n");
+        assertThat(refusal(reader.read())).contains(secret + " is empty");
+        Files.delete(secret);
+        Files.createDirectory(secret);
+        assertThat(refusal(reader.read())).contains(secret + " is not a regular file");
+    }
+
+    @Test
+    void bothFormsTogetherAreRefused() throws IOException {
+        Files.writeString(secret, "open-sesame-file");
+        LocalConfiguration local =
+                Configurations.read(
+                        directory,
+                        ShelfConfiguration.COMPLETE,
+                        Map.of("PATRONI_SUPERUSER_PASSWORD_FILE", secret.toString()));
+        assertThat(refusal(local))
+                .contains("PATRONI_SUPERUSER_PASSWORD_FILE", SUPERUSER + " is also set", "node.yml")
+                .doesNotContain("open-sesame");
+    }
+
+    @Test
+    void aPathInTheDynamicConfigurationIsNeverOpened() throws IOException {
+        Files.writeString(secret, "open-sesame-file");
+        LocalConfiguration local =
+                Configurations.read(
+                        directory,
+                        ShelfConfiguration.COMPLETE.replace(
+                                "{use_pg_rewind: true}",
+                                "{authentication: {rewind: {password_file: %s}}}"
+                                        .formatted(secret)));
+        assertThat(local.findings()).singleElement().asString().contains("ignored");
+        assertThat(List.of(local.document(), local.usable(local.firstDynamic(), new ArrayList<>())))
+                .allSatisfy(each ->
+                        assertThat(each.root().toString()).doesNotContain("open-sesame-file"));
+    }
+
+    @Test
+    void aToolNeedsOnlyTheFilesThatItUses() throws IOException {
+        assertThat(withFileFor("super").given().findings()).isEmpty();
+        assertThat(withFileFor("rest").given().findings())
+                .singleElement()
+                .asString()
+                .contains("cannot read");
+        Files.writeString(secret, "from-file\n");
+        assertThat(withFileFor("rest").given().document().at("restapi.authentication.password"))
+                .isEqualTo("from-file");
+    }
+
+    @Test
+    void theGeneratorOfMembersGetsThePathAndNotTheSecret() throws IOException {
+        Files.writeString(secret, "from-file\n");
+        assertThat(
+                        withFileFor("super")
+                                .givenWithoutSecretFiles()
+                                .document()
+                                .section("postgresql.authentication.superuser")
+                                .root())
+                .isEqualTo(Map.of("username", "postgres", "password_file", secret.toString()));
+    }
+}
