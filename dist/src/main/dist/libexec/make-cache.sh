@@ -1,6 +1,7 @@
 #!/bin/sh
-# make-cache.sh [BACKEND...]: creates the class caches of the agent and tamadactl in lib/, by default for the backend of this
-# host's member, or for all. It needs the lists of classes that the packages with a Java runtime include.
+# make-cache.sh [BACKEND...]: creates the class caches of the agent and tamadactl in lib/, by default only for the backend of this
+# host's member. Without a member's file that is Raft, whose caches also serve most of the start of the other backends.
+# It needs the lists of classes that the packages with a Java runtime include.
 # It starts no agent. A cache gets its name only when it is complete and on disk, and a JVM has loaded it.
 set -eu
 self=$(readlink -f "$0")
@@ -9,9 +10,11 @@ tamada_home=${self%/libexec/*}
 . "$tamada_home/libexec/launch.sh"
 # The lists are valid only for the runtime with which they were recorded.
 [ ! -d "$tamada_home/runtime" ] || unset JAVA_HOME
+only=
 if [ $# = 0 ]; then
     configured_backend configuration_text /etc/tamada/node.yml
-    if [ -n "$backend" ]; then set -- "$backend"; else set -- raft etcd consul zookeeper kubernetes; fi
+    only=${backend:-raft}
+    set -- "$only"
 fi
 for each in "$@"; do
     case $each in
@@ -48,4 +51,13 @@ for each in "$@"; do
     fi
     make_cache tamada "$each" classes.lst launch io.tamada.agent.AgentMain 512m
     make_cache tamadactl "$each" ctl-classes.lst launch_tool
+done
+
+# The member does not use the caches that were created for another backend.
+[ -n "$only" ] || exit 0
+for each in raft etcd consul zookeeper kubernetes; do
+    for program in tamada tamadactl; do
+        shipped_cache "$program" "$each"
+        [ "$each" = "$only" ] || rm -f "$cache"
+    done
 done
