@@ -118,6 +118,9 @@ public final class AgentMain {
             case MEMBERS ->
                     new MembersTask(out, err, providers())
                             .run(Objects.requireNonNull(options.members()));
+            case RENEW ->
+                    new MembersTask(out, err, providers())
+                            .renew(Objects.requireNonNull(options.file()));
             case DOCTOR ->
                     refusesSystem(System.getProperty("os.name", "")) ? REFUSED : doctor(options);
             case DESCRIBE -> {

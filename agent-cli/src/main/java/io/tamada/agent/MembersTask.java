@@ -27,7 +27,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Implements `--generate-members`.
+/// Implements `--generate-members` and `--renew-certificates`.
 record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
 
     /// @param hosts each as `[NAME=]ADDRESS`
@@ -42,19 +42,46 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
             @Nullable Path join,
             @Nullable Boolean tls) {}
 
+    private interface Work {
+        void run() throws IOException, InterruptedException;
+    }
+
     int run(Request request) {
+        return run(
+                request.directory(),
+                () -> {
+                    List<Host> hosts = new ArrayList<>();
+                    for (String host : request.hosts()) {
+                        hosts.add(
+                                Host.parse(
+                                        host,
+                                        request.join() == null
+                                                ? "node" + (hosts.size() + 1)
+                                                : null));
+                    }
+                    if (request.join() == null) {
+                        found(request, hosts);
+                    } else {
+                        join(request, request.join(), hosts);
+                    }
+                });
+    }
+
+    /// Writes a new certificate and key for each member's certificate in a directory.
+    int renew(Path directory) {
+        Path renewed = directory.resolve("renewed");
+        return run(
+                renewed,
+                () -> {
+                    MemberCertificates certificates = new MemberCertificates(new SystemTime());
+                    write(renewed, certificates.renewed(directory));
+                    certificates.expiryWarning(directory).ifPresent(this::warn);
+                });
+    }
+
+    private int run(Path directory, Work work) {
         try {
-            List<Host> hosts = new ArrayList<>();
-            for (String host : request.hosts()) {
-                hosts.add(
-                        Host.parse(
-                                host, request.join() == null ? "node" + (hosts.size() + 1) : null));
-            }
-            if (request.join() == null) {
-                found(request, hosts);
-            } else {
-                join(request, request.join(), hosts);
-            }
+            work.run();
             return AgentMain.OK;
         } catch (IllegalArgumentException e) {
             err.println("tamada: " + Errors.text(e));
@@ -62,9 +89,9 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
             err.println(
                     "tamada: "
                             + e.getFile()
-                            + " exists, so nothing was written; choose another directory");
+                            + " exists, so nothing was written; move it away, or choose another directory");
         } catch (IOException e) {
-            err.println("tamada: cannot write to " + request.directory() + ": " + e);
+            err.println("tamada: cannot write to " + directory + ": " + e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -173,7 +200,9 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(".yml"))
                     .map(file ->
-                            new ConfigurationReader(file, Map.of(), providers).given().document())
+                            new ConfigurationReader(file, Map.of(), providers)
+                                    .givenWithoutSecretFiles()
+                                    .document())
                     .filter(other -> Objects.equals(other.at("scope"), member.at("scope")))
                     .map(other -> Objects.toString(other.at("name"), ""))
                     .filter(name -> !name.isBlank())
@@ -208,7 +237,8 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
         if (!Files.isReadable(file)) {
             throw new IllegalArgumentException("cannot read " + file);
         }
-        GivenSettings given = new ConfigurationReader(file, Map.of(), providers).given();
+        GivenSettings given =
+                new ConfigurationReader(file, Map.of(), providers).givenWithoutSecretFiles();
         if (!given.findings().isEmpty()) {
             throw new IllegalArgumentException(given.findings().getFirst().toString());
         }

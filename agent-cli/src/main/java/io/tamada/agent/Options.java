@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The parsed command line.
 ///
-/// @param file the configuration; null to use only the environment
+/// @param file the configuration, or the directory of the certificates; null to use only the
+///   environment
 /// @param ignoreListenPort whether to ignore ports that are in use
 /// @param print whether to print a valid configuration
 /// @param json whether to print JSON instead of text
@@ -36,6 +37,7 @@ record Options(
         SAMPLE,
         GENERATE,
         MEMBERS,
+        RENEW,
         DESCRIBE,
         VERSION,
         HELP
@@ -47,6 +49,7 @@ record Options(
                    tamada doctor [--json] [CONFIG.yml|DIRECTORY]
                    tamada --generate-members DIRECTORY [--no-tls] [--scope NAME|--join FILE]
                           [NAME=]ADDRESS...
+                   tamada --renew-certificates DIRECTORY
 
             Runs a PostgreSQL server as a member of a high-availability cluster. The members
             elect a primary and fail over automatically.
@@ -82,6 +85,9 @@ record Options(
               --scope NAME              with --generate-members: the cluster name (default: demo)
               --join FILE               with --generate-members: the hosts join the cluster of the
                                         member that has this configuration
+              --renew-certificates      for each NAME.crt in DIRECTORY, write a new certificate
+                                        and key into DIRECTORY/renewed, signed with the ca.crt
+                                        and ca.key in DIRECTORY, and exit; overwrites nothing
               --describe-settings       print the settings reference in Markdown, and exit
               --version                 print the version, and exit
               --help, -h                print this help, and exit
@@ -121,6 +127,8 @@ record Options(
                     Task.GENERATE,
                     "--generate-members",
                     Task.MEMBERS,
+                    "--renew-certificates",
+                    Task.RENEW,
                     "--describe-settings",
                     Task.DESCRIBE,
                     "doctor",
@@ -205,6 +213,10 @@ record Options(
             throw new UsageException(
                     "--tls, --no-tls, --scope and --join require --generate-members");
         }
+        if (task == Task.RENEW && words.size() != 1) {
+            throw new UsageException(
+                    "--renew-certificates requires one directory, with the CA and the members' certificates");
+        }
         if (words.size() > 1) {
             throw new UsageException(
                     "only one configuration can be given; to use several files, put them in a directory");
@@ -249,7 +261,7 @@ record Options(
         }
         if (tasks.size() > 1) {
             throw new UsageException(
-                    "specify only one of doctor, --validate-config, --generate-sample-config, --generate-config, --generate-members and --describe-settings");
+                    "specify only one of doctor, --validate-config, --generate-sample-config, --generate-config, --generate-members, --renew-certificates and --describe-settings");
         }
         return tasks.isEmpty() ? Task.RUN : tasks.iterator().next();
     }

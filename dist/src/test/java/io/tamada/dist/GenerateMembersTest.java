@@ -38,6 +38,14 @@ class GenerateMembersTest {
     private final List<String> launcher = new ArrayList<>();
 
     private String generate(int code, String arguments) throws Exception {
+        return run(code, "--generate-members", arguments);
+    }
+
+    private String renew(int code, String arguments) throws Exception {
+        return run(code, "--renew-certificates", arguments);
+    }
+
+    private String run(int code, String task, String arguments) throws Exception {
         Path temporary = Files.createDirectories(machine.resolve("tmp"));
         Path hosts =
                 Files.writeString(
@@ -52,7 +60,7 @@ class GenerateMembersTest {
                                 "",
                                 launcher,
                                 Programs.agent(),
-                                "--generate-members",
+                                task,
                                 List.of(arguments.split(" ")));
         assertThat(result.code()).as(result.both()).isEqualTo(code);
         assertThat(temporary).isEmptyDirectory();
@@ -205,6 +213,30 @@ class GenerateMembersTest {
                     .<Object>extracting(name -> name.get(1))
                     .contains(host.substring(2), "localhost", "127.0.0.1");
         }
+    }
+
+    @Test
+    void renewedCertificatesHaveTheSameNamesAndAuthorityAndNewKeys() throws Exception {
+        generate(0, "a one=db2 two=fd00::3");
+        assertThat(renew(0, "a")).doesNotContain("warning");
+
+        for (String name : List.of("one", "two")) {
+            X509Certificate old = certificate("a/" + name);
+            X509Certificate renewed = certificate("a/renewed/" + name);
+            renewed.verify(certificate("a/ca").getPublicKey());
+            assertThat(renewed.getSubjectX500Principal()).isEqualTo(old.getSubjectX500Principal());
+            assertThat(renewed.getSubjectAlternativeNames())
+                    .containsExactlyElementsOf(old.getSubjectAlternativeNames());
+            assertThat(renewed.getPublicKey()).isNotEqualTo(old.getPublicKey());
+        }
+        assertThat(folder.resolve("a/renewed/ca.crt")).doesNotExist();
+        assertThat(renew(1, "a")).contains("one.crt exists");
+
+        generate(0, "b 10.1.0.1");
+        Files.copy(folder.resolve("a/one.crt"), folder.resolve("b/one.crt"));
+        assertThat(renew(1, "b")).contains("one.crt was not signed by");
+        assertThat(folder.resolve("b/renewed")).doesNotExist();
+        assertThat(renew(2, "a b")).contains("requires one directory");
     }
 
     @Test
