@@ -15,6 +15,7 @@ open module io.tamada.dcs {
 
     exports io.tamada.dcs;
     exports io.tamada.dcs.health;
+    exports io.tamada.dcs.plan;
     exports io.tamada.dcs.codec to
             io.tamada.dcs.etcd,
             io.tamada.dcs.kubernetes,
@@ -38,6 +39,9 @@ open module io.tamada.dcs {
             io.tamada.ctl,
             io.tamada.rest,
             io.tamada.simulator;
+    exports io.tamada.dcs.plan.internal to
+            io.tamada.client,
+            io.tamada.rest;
     exports io.tamada.dcs.config to
             io.tamada.client,
             io.tamada.rest;
