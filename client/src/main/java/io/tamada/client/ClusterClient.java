@@ -56,6 +56,10 @@ import org.jspecify.annotations.Nullable;
 /// [Reason]. A request for the state that already holds succeeds with [Reason#ALREADY_DONE]. Every
 /// call throws [ClientException.Unavailable] if the DCS cannot be read. [#prepare()] has the same
 /// operations in two steps, with more options, and the rare ones.
+///
+/// If the cluster does not exist, every operation fails with [Reason#NO_SUCH_CLUSTER]. Only the
+/// calls that show its state or wait for it treat it as empty: the snapshots, [#state()],
+/// [#members()], [#health()], [#awaitHealthy] and the watches.
 public final class ClusterClient implements AutoCloseable {
 
     private final ClusterAccess shared;
@@ -118,6 +122,20 @@ public final class ClusterClient implements AutoCloseable {
     /// Returns the context of a call that begins now.
     private ClusterAccess call() {
         return shared.limited(timeout);
+    }
+
+    /// Like [#call()], for a call that needs the cluster.
+    private ClusterAccess callOnCluster() {
+        ClusterAccess access = call();
+        access.dcs().requireCluster();
+        return access;
+    }
+
+    /// Checks that the cluster exists, for example before asking the user for input.
+    ///
+    /// @throws ClientException.InvalidRequest with [Reason#NO_SUCH_CLUSTER] if it does not
+    public void requireCluster() {
+        call().dcs().requireCluster();
     }
 
     /// Returns the cluster name.
@@ -197,6 +215,9 @@ public final class ClusterClient implements AutoCloseable {
     /// @throws ClientException.InvalidRequest if the cluster does not exist
     public Diagnosis diagnose(ClusterSnapshot seen) {
         ClusterAccess access = call();
+        if (seen.outage().isEmpty() && !seen.exists()) {
+            throw access.dcs().noSuchCluster();
+        }
         return new Diagnosis(
                 seen.outage()
                         .map(outage -> HealthCheck.withoutDcs(access, seen.group, outage))
@@ -251,7 +272,7 @@ public final class ClusterClient implements AutoCloseable {
 
     /// Returns the timeline switches, oldest first.
     public List<TimelineHistory.Switch> history() {
-        TimelineHistory history = call().dcs().read().view().history();
+        TimelineHistory history = callOnCluster().dcs().read().view().history();
         return history == null ? List.of() : history.switches();
     }
 
@@ -294,8 +315,8 @@ public final class ClusterClient implements AutoCloseable {
 
     /// Checks the preconditions of [#switchover] without changing anything.
     public SwitchoverCheck checkSwitchover(SwitchoverRequest request) {
-        ClusterAccess access = call();
         try {
+            ClusterAccess access = callOnCluster();
             return new LeaderChange(access, access.dcs().read()).check(request);
         } catch (InvalidRequest e) {
             return new SwitchoverCheck(
@@ -333,7 +354,7 @@ public final class ClusterClient implements AutoCloseable {
 
     /// Returns the dynamic configuration.
     public ConfigDocument config() {
-        return config(call());
+        return config(callOnCluster());
     }
 
     private static ConfigDocument config(ClusterAccess access) {
@@ -370,7 +391,7 @@ public final class ClusterClient implements AutoCloseable {
     /// Asks every member to try the result of the function, and changes nothing. If the function
     /// changes nothing, the present configuration is checked.
     public ConfigCheck checkConfig(UnaryOperator<ConfigDocument> change) {
-        ClusterAccess access = call();
+        ClusterAccess access = callOnCluster();
         return new ConfigReview(access, ConfigChange.of(config(access), change)).everywhere();
     }
 
@@ -389,7 +410,7 @@ public final class ClusterClient implements AutoCloseable {
     ///
     /// @throws ClientException if no member keeps a history
     public List<ConfigRevision> configHistory() {
-        return new ConfigPast(call()).history();
+        return new ConfigPast(callOnCluster()).history();
     }
 
     /// Returns what the dynamic configuration was before its last changes, with the pause of
@@ -399,7 +420,7 @@ public final class ClusterClient implements AutoCloseable {
     /// @throws ClientException.InvalidRequest if no member remembers it, if it would promote or
     ///   demote the cluster, or if it had a secret that has changed since
     public ConfigDocument previousConfig(ConfigDocument current, int steps) {
-        return new ConfigPast(call()).previous(current, steps, null);
+        return new ConfigPast(callOnCluster()).previous(current, steps, null);
     }
 
     /// Like [#previousConfig(ConfigDocument, int)], but asks for the secrets that have changed
@@ -409,7 +430,7 @@ public final class ClusterClient implements AutoCloseable {
     ///   the mask stands for
     public ConfigDocument previousConfig(
             ConfigDocument current, int steps, UnaryOperator<String> secrets) {
-        return new ConfigPast(call()).previous(current, steps, secrets);
+        return new ConfigPast(callOnCluster()).previous(current, steps, secrets);
     }
 
     /// Restores the dynamic configuration as it was before the last changes. A pause is left as it
@@ -522,12 +543,12 @@ public final class ClusterClient implements AutoCloseable {
     ///
     /// @return empty if none is in progress
     public Optional<OperationResult> awaitUpgrade(UpgradeOptions options) {
-        return new MajorUpgrade(call()).rejoin(options).map(Results::repeatable);
+        return new MajorUpgrade(callOnCluster()).rejoin(options).map(Results::repeatable);
     }
 
     /// Returns the state of the current or last major upgrade; empty if there has been none.
     public Optional<UpgradeStatus> upgradeStatus() {
-        return new MajorUpgrade(call()).status();
+        return new MajorUpgrade(callOnCluster()).status();
     }
 
     /// Returns to the version before an unfinished major upgrade.
@@ -565,6 +586,7 @@ public final class ClusterClient implements AutoCloseable {
         ClusterAccess access = call();
         CallLimit limit = access.dcs().limit();
         try {
+            access.dcs().requireCluster();
             return limit.judge(operation.apply(access));
         } catch (InvalidRequest e) {
             return limit.judge(Results.refused(e));

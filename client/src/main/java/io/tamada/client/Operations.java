@@ -42,11 +42,21 @@ import java.util.function.UnaryOperator;
 /// invalid in the current state. The methods of [ClusterClient] with the same names describe the
 /// effects.
 public final class Operations {
+    /// Gives the context of a call once it has found the cluster.
     private final Supplier<ClusterAccess> calls;
+
+    /// For the servers and keys of the DCS, which can be there without a cluster.
+    private final Supplier<ClusterAccess> dcsCalls;
 
     /// @param calls gives the context of a call, with its timeout
     Operations(Supplier<ClusterAccess> calls) {
-        this.calls = calls;
+        dcsCalls = calls;
+        this.calls =
+                () -> {
+                    ClusterAccess access = calls.get();
+                    access.dcs().requireCluster();
+                    return access;
+                };
     }
 
     /// Prepares a switchover from the leader of this snapshot. It is refused if the leader has
@@ -326,7 +336,7 @@ public final class Operations {
     ///
     /// @param address as [ClusterClient#storeServers()] lists it
     public Operation<List<StoreServers.Server>> removeStoreServer(String address) {
-        ClusterAccess access = calls.get();
+        ClusterAccess access = dcsCalls.get();
         StoreServerRemoval removal = new StoreServerRemoval(access, address);
         List<StoreServers.Server> servers = access.dcs().storeServers();
         List<String> addresses = servers.stream().map(StoreServers.Server::address).toList();
@@ -340,9 +350,10 @@ public final class Operations {
     }
 
     /// Prepares the deletion of all keys of the cluster, or of one Citus group, from the DCS. The
-    /// PostgreSQL data is not changed, and running members create their keys again.
+    /// PostgreSQL data is not changed, and running members create their keys again. The result says
+    /// if the cluster did not exist.
     public Operation<ClusterSnapshot> removeCluster() {
-        ClusterAccess access = calls.get();
+        ClusterAccess access = dcsCalls.get();
         GroupView view = access.dcs().read();
         return new Operation<>(access, new ClusterSnapshot(view), () -> deleteAll(access, view))
                 .repeatable(true);
@@ -351,9 +362,9 @@ public final class Operations {
     private static OperationResult deleteAll(ClusterAccess access, GroupView before) {
         return switch (access.dcs().deleteAll()) {
             case WriteResult.Applied _ ->
-                    before.exists() || before.view().config() != null
+                    before.exists()
                             ? Results.done("")
-                            : Results.already("");
+                            : Results.refused(access.dcs().noSuchCluster());
             case WriteResult.Refused(String reason) ->
                     Results.refused(Reason.DCS_REJECTED, "The DCS rejected the request: " + reason);
             case WriteResult.Unknown(String problem) ->

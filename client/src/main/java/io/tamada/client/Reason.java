@@ -14,6 +14,8 @@ public enum Reason {
     ACCESS_DENIED(false),
     /// A member runs Patroni or a release that cannot do it.
     UNSUPPORTED(false),
+    /// The DCS has no cluster of this name, or no such Citus group.
+    NO_SUCH_CLUSTER(false),
     /// The member is not in the DCS.
     NO_SUCH_MEMBER(false),
     /// The member has another scheduled restart.

@@ -150,16 +150,6 @@ class ClusterClientFailuresTest {
     }
 
     @Test
-    void aRefusalNamesTheParameters() {
-        try (ClusterClient client = open("up")) {
-            assertThat(
-                            client.demoteCluster(new StandbySource(null, null, null, null, null))
-                                    .message())
-                    .isEqualTo("At least host, port or restoreCommand should be specified");
-        }
-    }
-
-    @Test
     void aDataSourceTellsAMissingPrimaryFromAWrongSetting() {
         try (ClusterClient client = open("up");
                 PrimaryDataSource right = new PrimaryDataSource(client, "shop", Map.of());

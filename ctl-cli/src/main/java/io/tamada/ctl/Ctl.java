@@ -172,8 +172,12 @@ public final class Ctl implements AutoCloseable {
         }
     }
 
-    private ClusterClient owned(ClusterClient cluster) {
+    /// `patronictl` shows a cluster that does not exist as an empty one.
+    private ClusterClient existing(ClusterClient cluster) {
         opened.add(cluster);
+        if (exitsStrictly()) {
+            cluster.requireCluster();
+        }
         return cluster;
     }
 
@@ -186,10 +190,17 @@ public final class Ctl implements AutoCloseable {
         return (group == null ? builder.allGroups() : builder).open();
     }
 
-    /// Like [#connect], but the client is closed with this context.
+    /// Like [#connect], but the client is closed with this context. It is for commands that work
+    /// while the DCS is unavailable, or before the cluster exists.
+    public ClusterClient observe(@Nullable String name, @Nullable Integer group) {
+        opened.add(connect(name, group, NO_PREFIX));
+        return opened.getLast();
+    }
+
+    /// Like [#observe], for a cluster that must exist.
     public ClusterClient open(
             @Nullable String name, @Nullable Integer group, Supplier<String> prefix) {
-        return owned(connect(name, group, prefix));
+        return existing(connect(name, group, prefix));
     }
 
     public ClusterClient open(@Nullable String name, @Nullable Integer group) {
@@ -198,13 +209,13 @@ public final class Ctl implements AutoCloseable {
 
     /// Opens all groups, for an operation whose steps are [remarks][#remark].
     public ClusterClient openWithRemarks(@Nullable String name, Supplier<String> prefix) {
-        return owned(client(name, null, text -> remark(prefix.get() + text)).allGroups().open());
+        return existing(client(name, null, text -> remark(prefix.get() + text)).allGroups().open());
     }
 
     /// Opens the given Citus group, or the configured one.
     public ClusterClient openGroup(
             @Nullable String name, @Nullable Integer group, Supplier<String> prefix) {
-        return owned(client(name, group, lines(prefix)).open());
+        return existing(client(name, group, lines(prefix)).open());
     }
 
     public ClusterClient openGroup(@Nullable String name, @Nullable Integer group) {

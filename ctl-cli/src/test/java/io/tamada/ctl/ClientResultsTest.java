@@ -77,6 +77,12 @@ class ClientResultsTest {
                         new OperationResult(outcome, reason, changed, retriable, result.message()));
     }
 
+    @Test
+    void aRefusalNamesTheParameters() {
+        assertThat(client.demoteCluster(new StandbySource(null, null, null, null, null)).message())
+                .isEqualTo("At least host, port or restoreCommand should be specified");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "503, busy, any words, REFUSED, BUSY, NO, true",

@@ -242,6 +242,7 @@ class MemberCommandsTest {
                     --strict-exit reload batman pg1 x --force           | Error: not members of cluster batman: x
                     """)
     void badInputIsOneLineAndExitsWith1(String arguments, String error) {
+        bench.keyAt("/service/nobody", "initialize", "1");
         Bench.Ran ran = bench.run(arguments.strip());
         assertThat(ran.err()).isEqualTo(error + "\n");
         assertThat(ran.code()).isEqualTo(1);

@@ -160,6 +160,7 @@ class SwitchoverCommandTest {
                     failover nobody --force                            | Error: No candidates found to failover to
                     """)
     void badInputIsOneLineAndExitsWith1(String arguments, String error) {
+        bench.keyAt("/service/nobody", "initialize", "1");
         Bench.Ran ran = bench.run(arguments.strip());
         assertThat(ran.err()).isEqualTo(error + "\n");
         assertThat(ran.code()).isEqualTo(1);

@@ -62,6 +62,9 @@ public final class ClusterDcs implements AutoCloseable {
     private final AtomicBoolean closed;
     private final CallLimit limit;
 
+    /// Whether a read of this call has found the cluster.
+    private volatile boolean found;
+
     public ClusterDcs(
             String name,
             @Nullable Integer group,
@@ -135,6 +138,24 @@ public final class ClusterDcs implements AutoCloseable {
         return read(addressed());
     }
 
+    /// Every operation begins with this check. It reads the DCS unless this call has already found
+    /// the cluster.
+    ///
+    /// @throws ClientException.InvalidRequest if the cluster does not exist
+    public void requireCluster() {
+        if (!found && !read().exists() && readAll().stream().noneMatch(GroupView::exists)) {
+            throw noSuchCluster();
+        }
+    }
+
+    public ClientException.InvalidRequest noSuchCluster() {
+        return new ClientException.InvalidRequest(
+                Reason.NO_SUCH_CLUSTER,
+                (group == null ? "Cluster" : "Group " + group + " of cluster")
+                        + " '%s' does not exist in the DCS; check the cluster name and the namespace"
+                                .formatted(name));
+    }
+
     /// The DCS read latency: the minimum of several reads, because the first one also connects.
     public Duration readLatency() {
         long least = Long.MAX_VALUE;
@@ -176,7 +197,11 @@ public final class ClusterDcs implements AutoCloseable {
             return switch (store.read(deadlineAfterOpening(time.nanos() - begun))) {
                 case ReadResult.Seen(var view) -> {
                     lastRead.put(Objects.requireNonNullElse(number, COORDINATOR), view);
-                    yield GroupView.of(number, view);
+                    GroupView seen = GroupView.of(number, view);
+                    if (seen.exists()) {
+                        found = true;
+                    }
+                    yield seen;
                 }
                 case ReadResult.Unknown(String problem) -> throw unreadable(store(number), problem);
             };
@@ -260,7 +285,7 @@ public final class ClusterDcs implements AutoCloseable {
     public List<StoreServers.Server> storeServers() {
         try {
             return switch (servers().list(deadline())) {
-                case StoreServers.Listing.Seen(var found) -> found;
+                case StoreServers.Listing.Seen(var listed) -> listed;
                 case StoreServers.Listing.Unknown(String problem) ->
                         throw new ClientException.Unavailable(
                                 "Could not read the DCS: " + problem, new IOException(problem));

@@ -39,6 +39,9 @@ public record GroupView(
     /// Whether the DCS has any trace of the cluster or group.
     public boolean exists() {
         return !view.members().isEmpty()
+                || view.leaderName() != null
+                || view.config() != null
+                || view.unreadConfig() != null
                 || !(view.initialization() instanceof Initialization.Absent);
     }
 

@@ -1,8 +1,6 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
-import io.tamada.client.ClientException.InvalidRequest;
-import io.tamada.client.Reason;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.configuration.DynamicReview;
@@ -50,16 +48,8 @@ public record HealthCheck(
     public record Report(ClusterHealth health, List<Verdict> checks) {}
 
     /// Queries the members of a group that was just read from the DCS, and checks it.
-    ///
-    /// @throws InvalidRequest if the cluster does not exist
     public static Report run(ClusterAccess access, GroupView view) {
         ClusterDcs dcs = access.dcs();
-        if (!view.exists()) {
-            throw new InvalidRequest(
-                    Reason.INVALID_STATE,
-                    "Cluster '%s' does not exist in the DCS; check the cluster name and the namespace"
-                            .formatted(dcs.name()));
-        }
         Duration latency = dcs.readLatency();
         ClusterHealth health = access.health(view);
         HealthCheck check =

@@ -59,12 +59,6 @@ public final class MemberRemoval {
     ///
     /// @throws InvalidRequest if no wait would make the removal possible
     public @Nullable String validate(GroupView view) {
-        if (!view.exists()) {
-            throw new InvalidRequest(
-                    Reason.INVALID_STATE,
-                    "Cluster '%s' does not exist in the DCS; check the cluster name and the namespace"
-                            .formatted(access.dcs().name()));
-        }
         RemovalPlan plan = observe(view);
         RemovalPlan.Step first = plan.next();
         if (first instanceof RemovalPlan.Finished) {

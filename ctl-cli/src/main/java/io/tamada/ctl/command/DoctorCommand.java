@@ -51,7 +51,7 @@ final class DoctorCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        ClusterClient target = ctl.open(cluster, group);
+        ClusterClient target = ctl.observe(cluster, group);
         List<Verdict> checks = new ArrayList<>();
         List<Verdict> totals = new ArrayList<>();
         for (ClusterSnapshot seen : ctl.survey(target, !json)) {

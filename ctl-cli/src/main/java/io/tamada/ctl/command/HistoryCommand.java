@@ -50,7 +50,8 @@ final class HistoryCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        List<TimelineHistory.Switch> switches = ctl.openGroup(cluster, group).history();
+        TimelineHistory history = ctl.openGroup(cluster, group).snapshot().view().history();
+        List<TimelineHistory.Switch> switches = history == null ? List.of() : history.switches();
         console().print(format.render(table(switches), "", false, ctl.width()));
         return Outcome.DONE;
     }

@@ -128,7 +128,7 @@ final class QueryCommand extends CtlCommand {
         String sql = command != null ? command : text(String.valueOf(file));
         String secret = password ? ctl.dialogue().askHidden("Password") : null;
         SqlClient.warmUp();
-        ClusterClient target = ctl.open(cluster, group);
+        ClusterClient target = ctl.observe(cluster, group);
         Outcome[] worst = {Outcome.DONE};
         watch.repeat(ctl, () -> worst[0] = worst[0].worse(round(target, sql, secret)));
         return worst[0];
@@ -147,6 +147,9 @@ final class QueryCommand extends CtlCommand {
                 throw e;
             }
             console().printError("Warning: " + Errors.text(e) + "; using the last known members");
+        }
+        if (ctl.exitsStrictly() && lastRead.stream().noneMatch(ClusterSnapshot::exists)) {
+            target.requireCluster();
         }
         return lastRead;
     }

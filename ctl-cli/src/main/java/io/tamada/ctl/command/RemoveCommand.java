@@ -3,7 +3,9 @@ package io.tamada.ctl.command;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Operation;
+import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.MemberTable;
@@ -80,6 +82,10 @@ final class RemoveCommand extends CtlCommand {
                 throw new CtlError("You did not specify the current leader of the cluster");
             }
         }
-        return required(removal.run()).outcome();
+        OperationResult result = removal.run();
+        // For patronictl, it is no error that there was nothing to remove.
+        return result.reason() == Reason.NO_SUCH_CLUSTER && !ctl.exitsStrictly()
+                ? Outcome.DONE
+                : required(result).outcome();
     }
 }

@@ -45,7 +45,7 @@ final class RemoveStoreServerCommand extends CtlCommand {
     @Override
     protected Outcome act() {
         Operation<List<StoreServers.Server>> removal =
-                ctl.open(cluster, null).prepare().removeStoreServer(server);
+                ctl.observe(cluster, null).prepare().removeStoreServer(server);
         if (!force && !removal.isAlreadyDone()) {
             console()
                     .print(

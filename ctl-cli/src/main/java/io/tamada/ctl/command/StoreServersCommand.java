@@ -46,7 +46,7 @@ public final class StoreServersCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        console().print(text(ctl.open(cluster, null).storeServers(), format, ctl.width()));
+        console().print(text(ctl.observe(cluster, null).storeServers(), format, ctl.width()));
         return Outcome.DONE;
     }
 

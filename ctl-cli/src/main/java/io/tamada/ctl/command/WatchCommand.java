@@ -50,7 +50,7 @@ final class WatchCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        ClusterClient target = ctl.open(cluster, group);
+        ClusterClient target = ctl.observe(cluster, group);
         boolean terminal = console().isTerminal();
         LiveScreen screen = new LiveScreen(ctl.host().zone());
         Semaphore changed = new Semaphore(0);

@@ -73,7 +73,7 @@ final class WhyCommand extends CtlCommand {
     @Override
     protected Outcome act() {
         Instant from = listFrom();
-        ClusterClient target = ctl.open(cluster, group);
+        ClusterClient target = ctl.observe(cluster, group);
         List<ClusterSnapshot> groups = ctl.survey(target, true);
         List<WhyText> texts = explain(target, groups);
         int entries = 0;
@@ -126,6 +126,9 @@ final class WhyCommand extends CtlCommand {
             }
         }
         if (texts.isEmpty()) {
+            if (groups.getFirst().outage().isEmpty()) {
+                target.requireCluster();
+            }
             throw new CtlError(
                     member == null
                             ? "The cluster has no members; check with 'tamadactl list'"
