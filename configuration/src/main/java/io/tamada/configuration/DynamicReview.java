@@ -3,6 +3,7 @@ package io.tamada.configuration;
 import io.tamada.configuration.Finding.Severity;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.internal.MemberTags;
 import io.tamada.ha.model.internal.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,7 @@ public record DynamicReview(List<String> problems, List<String> notes) {
         List<String> problems = new ArrayList<>(ClusterSettings.mistakes(document));
         List<String> notes = new ArrayList<>(ClusterSettings.of(document).problems());
         notes.removeAll(problems);
+        problems.addAll(MemberTags.problems(document));
         Interpreter.Report report =
                 (severity, path, text) ->
                         (severity == Severity.NOTICE ? notes : problems)

@@ -7,6 +7,7 @@ import static io.tamada.configuration.AgentSettings.choice;
 import static io.tamada.configuration.AgentSettings.seconds;
 import static io.tamada.configuration.Setting.dynamic;
 
+import io.tamada.ha.model.internal.MemberTags;
 import io.tamada.ha.settings.DynamicKeys;
 import java.util.List;
 
@@ -41,6 +42,10 @@ final class DynamicSettings {
                     dynamic(DynamicKeys.FAILSAFE_MODE),
                     dynamic(DynamicKeys.CHECK_TIMELINE),
                     dynamic(DynamicKeys.PAUSE),
+                    dynamic(
+                            MemberTags.SETTING,
+                            MAPPING,
+                            "Tags by member name, which override those in the member's file. `tamadactl tag` and `drain` set them."),
                     dynamic(
                             "standby_cluster",
                             MAPPING,

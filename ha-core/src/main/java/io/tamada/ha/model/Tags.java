@@ -5,6 +5,7 @@ import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.Key;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +18,20 @@ public record Tags(Map<String, Object> all) {
         all = Collections.unmodifiableMap(new LinkedHashMap<>(all));
     }
 
-    /// Whether the member is excluded from automatic promotion, by `nofailover` or a priority of 0
-    /// or less.
+    /// Whether the member has been drained for maintenance. That takes it out of elections,
+    /// synchronous replication and read balancing, whatever its other tags say.
+    public boolean drained() {
+        return isTrue("drained");
+    }
+
+    /// Whether the member is excluded from automatic promotion.
     public boolean noFailover() {
+        return drained() || neverLeads();
+    }
+
+    /// Whether the member is excluded from automatic promotion also when it is not drained: by
+    /// `nofailover`, or a priority of 0 or less.
+    public boolean neverLeads() {
         return all.containsKey("nofailover")
                 ? isTrue(AgentKeys.TAGS_NOFAILOVER)
                 : priority(AgentKeys.TAGS_FAILOVER_PRIORITY) <= 0;
@@ -33,9 +45,10 @@ public record Tags(Map<String, Object> all) {
 
     /// Whether the member must not be a synchronous standby.
     public boolean noSync() {
-        return all.containsKey("nosync")
-                ? isTrue(AgentKeys.TAGS_NOSYNC)
-                : priority(AgentKeys.TAGS_SYNC_PRIORITY) <= 0;
+        return drained()
+                || (all.containsKey("nosync")
+                        ? isTrue(AgentKeys.TAGS_NOSYNC)
+                        : priority(AgentKeys.TAGS_SYNC_PRIORITY) <= 0);
     }
 
     /// Returns the priority for selection as a synchronous standby. The highest is preferred.
@@ -44,7 +57,7 @@ public record Tags(Map<String, Object> all) {
     }
 
     public boolean noLoadBalance() {
-        return isTrue(AgentKeys.TAGS_NOLOADBALANCE);
+        return drained() || isTrue(AgentKeys.TAGS_NOLOADBALANCE);
     }
 
     /// Whether the member is a preferred source of base backups.
@@ -71,7 +84,8 @@ public record Tags(Map<String, Object> all) {
         return new Tags(changed);
     }
 
-    /// Returns the tags to publish, omitting boolean tags that have no effect.
+    /// Returns the tags to publish, omitting boolean tags that have no effect. A drained member
+    /// also publishes the tags by which Patroni and earlier releases leave it out.
     public Tags published() {
         Map<String, Object> result = new LinkedHashMap<>();
         all.forEach((name, value) -> {
@@ -86,6 +100,10 @@ public record Tags(Map<String, Object> all) {
                 result.put(name, value);
             }
         });
+        if (drained()) {
+            List.of("nofailover", "nosync", "noloadbalance")
+                    .forEach(name -> result.put(name, true));
+        }
         return new Tags(result);
     }
 

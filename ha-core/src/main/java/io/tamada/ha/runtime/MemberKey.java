@@ -85,6 +85,7 @@ final class MemberKey {
         MemberExtras.Builder own =
                 MemberExtras.builder()
                         .software(software)
+                        .obeysMemberTags(true)
                         .site(seen.site())
                         .alarm(now.alarm())
                         .alarms(now.alarms())

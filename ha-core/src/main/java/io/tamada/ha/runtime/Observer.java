@@ -10,6 +10,7 @@ import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.TimelineOrigin;
+import io.tamada.ha.model.internal.MemberTags;
 import io.tamada.ha.model.internal.StoredRecords;
 import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.Memory;
@@ -195,7 +196,7 @@ final class Observer {
         PostgresFacts facts = context.postgres().facts();
         Observation seen =
                 new Observation(
-                        me,
+                        me(),
                         settings,
                         ownConfig,
                         store,
@@ -300,8 +301,10 @@ final class Observer {
         return site;
     }
 
+    /// Returns the member's settings, with the tags that the dynamic configuration gives it.
     MemberSettings me() {
-        return me;
+        MemberSettings own = me;
+        return own.withTags(MemberTags.effective(settings.document(), own.name(), own.tags()));
     }
 
     void leave() {

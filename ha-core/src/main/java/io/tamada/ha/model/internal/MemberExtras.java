@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param obstacles the codes of its promotion obstacles, to which a later release may add
 /// @param restores whether it is set to restore the cluster, which does not exist yet
+/// @param obeysMemberTags whether it applies the [MemberTags]; Patroni and release 0.7.0 do not
 /// @param unknown the fields that this release does not know
 public record MemberExtras(
         @Nullable String software,
@@ -34,6 +35,7 @@ public record MemberExtras(
         Duration leaseTtl,
         boolean lacksWal,
         @Nullable String progress,
+        boolean obeysMemberTags,
         ConfigDocument unknown) {
 
     public static final MemberExtras NONE = builder().build();
@@ -66,6 +68,7 @@ public record MemberExtras(
                 .leaseTtl(millis(Values.integer(rest.remove("lease_ttl_ms")).orElse(0)))
                 .lacksWal(Boolean.TRUE.equals(rest.remove("missing_wal")))
                 .progress(text(rest.remove("progress")))
+                .obeysMemberTags(Boolean.TRUE.equals(rest.remove("obeys_member_tags")))
                 .unknown(ConfigDocument.of(rest))
                 .build();
     }
@@ -88,6 +91,7 @@ public record MemberExtras(
         out.put("lease_ttl_ms", leaseTtl.isZero() ? null : leaseTtl.toMillis());
         out.put("missing_wal", lacksWal);
         out.put("progress", progress);
+        out.put("obeys_member_tags", obeysMemberTags);
         out.values().removeIf(value -> value == null || Boolean.FALSE.equals(value));
         unknown.root().forEach(out::putIfAbsent);
         return out;
@@ -130,6 +134,7 @@ public record MemberExtras(
                 .leaseTtl(leaseTtl)
                 .lacksWal(lacksWal)
                 .progress(progress)
+                .obeysMemberTags(obeysMemberTags)
                 .unknown(unknown);
     }
 
@@ -150,6 +155,7 @@ public record MemberExtras(
         private Duration leaseTtl = Duration.ZERO;
         private boolean lacksWal;
         private @Nullable String progress;
+        private boolean obeysMemberTags;
         private ConfigDocument unknown = ConfigDocument.EMPTY;
 
         private Builder() {}
@@ -229,6 +235,11 @@ public record MemberExtras(
             return this;
         }
 
+        public Builder obeysMemberTags(boolean value) {
+            obeysMemberTags = value;
+            return this;
+        }
+
         public Builder unknown(ConfigDocument value) {
             unknown = value;
             return this;
@@ -251,6 +262,7 @@ public record MemberExtras(
                     leaseTtl,
                     lacksWal,
                     progress,
+                    obeysMemberTags,
                     unknown);
         }
     }

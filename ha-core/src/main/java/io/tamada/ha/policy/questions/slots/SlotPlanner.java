@@ -28,8 +28,9 @@ public record SlotPlanner(Knowledge k, ClusterView view) {
         Map<String, SlotPlan.Wanted> wanted = new TreeMap<>();
         boolean leads = k.seen().lease() != null;
         int version = version();
-        // The leader needs all slots until another member takes over.
-        boolean noFailover = !leads && k.seen().me().tags().noFailover();
+        // The leader needs all slots until another member takes over. A drained member keeps them
+        // too, because it may lead again soon, and a copy of a logical slot takes a restart.
+        boolean noFailover = !leads && k.seen().me().tags().neverLeads();
         boolean keepForAll = version >= 110_000 && !k.seen().settings().memberSlotsTtl().isZero();
         for (MemberStatus member : view.members().values()) {
             if (!member.name().equals(k.me()) && !member.tags().noStream()) {
