@@ -2,11 +2,13 @@ package io.tamada.ha.runtime;
 
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.HeldLease;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.internal.MemberExtras;
+import io.tamada.ha.model.internal.MemberTags;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.TaskView;
@@ -85,7 +87,10 @@ final class MemberKey {
         MemberExtras.Builder own =
                 MemberExtras.builder()
                         .software(software)
-                        .obeysMemberTags(true)
+                        .memberTags(
+                                ConfigDocument.of(
+                                        MemberTags.of(
+                                                seen.settings().document(), seen.me().name())))
                         .site(seen.site())
                         .alarm(now.alarm())
                         .alarms(now.alarms())

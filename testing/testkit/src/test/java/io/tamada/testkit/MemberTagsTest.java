@@ -43,7 +43,7 @@ class MemberTagsTest {
     private static boolean publishes(HaAgent agent, Map<String, Object> tags) {
         ClusterView view = agent.status().view();
         MemberStatus key = view == null ? null : view.member(NAME);
-        return key != null && key.extra().obeysMemberTags() && key.tags().all().equals(tags);
+        return key != null && key.extra().memberTags() != null && key.tags().all().equals(tags);
     }
 
     @Test

@@ -83,7 +83,7 @@ final class ClusterSnapshot {
                     "lease_renewal",
                     "lease_ttl_ms",
                     "waits_for_lease",
-                    "obeys_member_tags",
+                    "member_tags",
                     "upgrade");
 
     private ClusterSnapshot() {}

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param obstacles the codes of its promotion obstacles, to which a later release may add
 /// @param restores whether it is set to restore the cluster, which does not exist yet
-/// @param obeysMemberTags whether it applies the [MemberTags]; Patroni and release 0.7.0 do not
+/// @param memberTags the [MemberTags] that it has applied; null for Patroni and release 0.7.0,
+///   which ignore them
 /// @param unknown the fields that this release does not know
 public record MemberExtras(
         @Nullable String software,
@@ -35,7 +36,7 @@ public record MemberExtras(
         Duration leaseTtl,
         boolean lacksWal,
         @Nullable String progress,
-        boolean obeysMemberTags,
+        @Nullable ConfigDocument memberTags,
         ConfigDocument unknown) {
 
     public static final MemberExtras NONE = builder().build();
@@ -49,6 +50,11 @@ public record MemberExtras(
     public static MemberExtras parse(Map<?, ?> fields) {
         Map<String, @Nullable Object> rest = new LinkedHashMap<>();
         fields.forEach((name, value) -> rest.put(String.valueOf(name), value));
+        ConfigDocument memberTags =
+                rest.get("member_tags") instanceof Map
+                        ? ConfigDocument.of(rest).section("member_tags")
+                        : null;
+        rest.remove("member_tags");
         return builder()
                 .software(rest.remove("software") instanceof String text ? text : null)
                 .site(text(rest.remove("site")))
@@ -68,7 +74,7 @@ public record MemberExtras(
                 .leaseTtl(millis(Values.integer(rest.remove("lease_ttl_ms")).orElse(0)))
                 .lacksWal(Boolean.TRUE.equals(rest.remove("missing_wal")))
                 .progress(text(rest.remove("progress")))
-                .obeysMemberTags(Boolean.TRUE.equals(rest.remove("obeys_member_tags")))
+                .memberTags(memberTags)
                 .unknown(ConfigDocument.of(rest))
                 .build();
     }
@@ -91,7 +97,7 @@ public record MemberExtras(
         out.put("lease_ttl_ms", leaseTtl.isZero() ? null : leaseTtl.toMillis());
         out.put("missing_wal", lacksWal);
         out.put("progress", progress);
-        out.put("obeys_member_tags", obeysMemberTags);
+        out.put("member_tags", memberTags == null ? null : memberTags.root());
         out.values().removeIf(value -> value == null || Boolean.FALSE.equals(value));
         unknown.root().forEach(out::putIfAbsent);
         return out;
@@ -134,7 +140,7 @@ public record MemberExtras(
                 .leaseTtl(leaseTtl)
                 .lacksWal(lacksWal)
                 .progress(progress)
-                .obeysMemberTags(obeysMemberTags)
+                .memberTags(memberTags)
                 .unknown(unknown);
     }
 
@@ -155,7 +161,7 @@ public record MemberExtras(
         private Duration leaseTtl = Duration.ZERO;
         private boolean lacksWal;
         private @Nullable String progress;
-        private boolean obeysMemberTags;
+        private @Nullable ConfigDocument memberTags;
         private ConfigDocument unknown = ConfigDocument.EMPTY;
 
         private Builder() {}
@@ -235,8 +241,8 @@ public record MemberExtras(
             return this;
         }
 
-        public Builder obeysMemberTags(boolean value) {
-            obeysMemberTags = value;
+        public Builder memberTags(@Nullable ConfigDocument value) {
+            memberTags = value;
             return this;
         }
 
@@ -262,7 +268,7 @@ public record MemberExtras(
                     leaseTtl,
                     lacksWal,
                     progress,
-                    obeysMemberTags,
+                    memberTags,
                     unknown);
         }
     }
