@@ -50,7 +50,7 @@ final class CertificateAlarms {
             reading = true;
             background.execute(() -> {
                 try {
-                    problems = read(local).problems(time.wall());
+                    problems = List.copyOf(read(local).findings(time.wall()));
                 } finally {
                     finished();
                 }

@@ -30,6 +30,7 @@ import io.tamada.node.log.JournalSettings;
 import io.tamada.node.log.Redactor;
 import io.tamada.node.pooler.PoolerSettings;
 import io.tamada.node.pooler.Poolers;
+import io.tamada.node.rehearsal.Rehearsals;
 import io.tamada.node.upgrade.LocalServer;
 import io.tamada.node.upgrade.UpgradablePostgres;
 import io.tamada.pg.PostgresManager;
@@ -67,6 +68,9 @@ final class NodeWiring {
     private final ReloadAlarm reloadAlarm = new ReloadAlarm();
     private final CertificateAlarms certificates =
             new CertificateAlarms(time, PlatformThreads.pool("certificates"));
+
+    /// Null until the agent exists.
+    private volatile @Nullable Rehearsals rehearsals;
 
     /// The components to close when the node terminates, in order of creation.
     private final List<AutoCloseable> parts = new ArrayList<>();
@@ -222,6 +226,8 @@ final class NodeWiring {
                     fencing.reload(next);
                     server.readFilesAgain();
                 };
+        Rehearsals rehearsed = new Rehearsals(agent, peers, live::section);
+        rehearsals = rehearsed;
         RunningNode running =
                 new RunningNode(
                         reader,
@@ -233,6 +239,7 @@ final class NodeWiring {
                         new ConfigRequests(agent, live, server, cache, fencing),
                         everywhere,
                         reloadAlarm,
+                        rehearsed,
                         citus,
                         poolers);
         parts.add(running.serve(restSettings));
@@ -381,6 +388,10 @@ final class NodeWiring {
         List<Problem> all = new ArrayList<>(SamplePasswords.problems(local));
         all.addAll(reloadAlarm.problems());
         all.addAll(certificates.problems(local));
+        Rehearsals rehearsed = rehearsals;
+        if (rehearsed != null) {
+            all.addAll(rehearsed.findings());
+        }
         if (poolers != null) {
             all.addAll(poolers.problems());
         }

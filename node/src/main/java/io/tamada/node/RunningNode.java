@@ -109,6 +109,7 @@ final class RunningNode implements HostProgram {
             ConfigRequests configs,
             NodeWiring.Reloaded reloaded,
             ReloadAlarm reloadAlarm,
+            Rehearsals rehearsals,
             @Nullable Citus citus,
             @Nullable Poolers poolers) {
         this.poolers = poolers;
@@ -122,7 +123,7 @@ final class RunningNode implements HostProgram {
         this.reloaded = reloaded;
         this.reloadAlarm = reloadAlarm;
         this.citus = citus;
-        rehearsals = new Rehearsals(agent, peers, live::section);
+        this.rehearsals = rehearsals;
     }
 
     HaAgent agent() {

@@ -28,7 +28,7 @@ import io.tamada.pg.health.LocalWal;
 import io.tamada.pg.health.MissingWalDetector;
 import io.tamada.pg.health.Probes;
 import io.tamada.pg.health.ServerAnswers;
-import io.tamada.pg.health.ServerReadBack;
+import io.tamada.pg.health.ServerChecks;
 import io.tamada.pg.health.ServerStateProbe;
 import io.tamada.pg.health.StandbyTimeline;
 import io.tamada.pg.health.StandbyWatch;
@@ -455,7 +455,7 @@ final class Wiring {
                         walDetector,
                         new ConnectionCheck(background, postmaster, logins, session, changes)),
                 new StandbyWatch(background, session, changes),
-                new ServerReadBack(
+                new ServerChecks(
                         background, settings, files, logins, session, configuration::editedFiles));
     }
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param slotsMissing the permanent logical slots of which a standby has no verified, current copy
 /// @param accessVersion an opaque text that changes with the access rules and the members' roles
 /// @param archives whether the running server archives WAL as a primary, or would
+/// @param lastArchivedWal the last segment that a primary has archived since its start
 /// @param offersTls the same for the offer of TLS to clients
 /// @param readOnly for what `default_transaction_read_only` is on, or would be on a primary
 /// @param libcVersion the version of the C library, if the data has a locale that depends on it and
@@ -38,6 +39,7 @@ public record MemberObservations(
         List<String> slotsMissing,
         @Nullable String accessVersion,
         @Nullable Boolean archives,
+        @Nullable String lastArchivedWal,
         @Nullable Boolean offersTls,
         @Nullable List<String> readOnly,
         @Nullable String libcVersion,
@@ -79,6 +81,7 @@ public record MemberObservations(
                 .slotsMissing(texts(in.get("slots_missing")))
                 .accessVersion(text(in.get("access_version")))
                 .archives(flag(in.get("archives")))
+                .lastArchivedWal(text(in.get("last_archived_wal")))
                 .offersTls(flag(in.get("offers_tls")))
                 .readOnly(in.get("read_only") instanceof List<?> found ? texts(found) : null)
                 .libcVersion(text(in.get("libc_version")))
@@ -116,6 +119,7 @@ public record MemberObservations(
         out.put("slots_missing", slotsMissing.isEmpty() ? null : slotsMissing);
         out.put("access_version", accessVersion);
         out.put("archives", archives);
+        out.put("last_archived_wal", lastArchivedWal);
         out.put("offers_tls", offersTls);
         out.put("read_only", readOnly);
         out.put("libc_version", libcVersion);
@@ -201,6 +205,7 @@ public record MemberObservations(
                 .slotsMissing(slotsMissing)
                 .accessVersion(accessVersion)
                 .archives(archives)
+                .lastArchivedWal(lastArchivedWal)
                 .offersTls(offersTls)
                 .readOnly(readOnly)
                 .libcVersion(libcVersion)
@@ -223,6 +228,7 @@ public record MemberObservations(
         private List<String> slotsMissing = List.of();
         private @Nullable String accessVersion;
         private @Nullable Boolean archives;
+        private @Nullable String lastArchivedWal;
         private @Nullable Boolean offersTls;
         private @Nullable List<String> readOnly;
         private @Nullable String libcVersion;
@@ -269,6 +275,11 @@ public record MemberObservations(
 
         public Builder archives(@Nullable Boolean value) {
             archives = value;
+            return this;
+        }
+
+        public Builder lastArchivedWal(@Nullable String value) {
+            lastArchivedWal = value;
             return this;
         }
 
@@ -336,6 +347,7 @@ public record MemberObservations(
                     slotsMissing,
                     accessVersion,
                     archives,
+                    lastArchivedWal,
                     offersTls,
                     readOnly,
                     libcVersion,

@@ -1,7 +1,7 @@
 package io.tamada.dcs.tls;
 
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,19 +65,19 @@ public final class CertificateExpiry {
     }
 
     /// Returns an alarm for each certificate that has expired, or expires soon.
-    public List<Problem> problems(Instant now) {
+    public List<Finding> findings(Instant now) {
         return descriptions.entrySet().stream()
-                .flatMap(entry -> problem(entry.getValue(), entry.getKey(), now).stream())
+                .flatMap(entry -> finding(entry.getValue(), entry.getKey(), now).stream())
                 .toList();
     }
 
-    private static Optional<Problem> problem(
+    private static Optional<Finding> finding(
             String what, X509Certificate certificate, Instant now) {
         Instant end = end(certificate);
         String remedy = "renew it, then run tamadactl reload";
         if (now.isAfter(end)) {
             return Optional.of(
-                    AlarmCode.CERTIFICATE_EXPIRED.problem(
+                    AlarmCode.CERTIFICATE_EXPIRED.finding(
                             what
                                     + " expired at "
                                     + end
@@ -88,7 +88,7 @@ public final class CertificateExpiry {
                 Duration.between(certificate.getNotBefore().toInstant(), end)
                         .dividedBy(LIFETIME_DIVISOR);
         return now.plus(NOTICE).isAfter(end) && now.plus(part).isAfter(end)
-                ? Optional.of(EXPIRING.problem(what + " expires at " + end, remedy))
+                ? Optional.of(EXPIRING.finding(what + " expires at " + end, remedy))
                 : Optional.empty();
     }
 }

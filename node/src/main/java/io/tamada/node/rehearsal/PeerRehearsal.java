@@ -5,15 +5,16 @@ import io.tamada.dcs.peer.MemberObservations.Rehearsed;
 import io.tamada.dcs.peer.Rehearsal;
 import io.tamada.dcs.peer.Rehearsal.Route;
 import io.tamada.ha.HaStatus;
-import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailsafeMode;
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.SystemId;
+import io.tamada.ha.model.Upstream;
 import io.tamada.pg.source.ExpectedServer;
 import io.tamada.pg.source.LoginRehearsal;
 import java.time.Duration;
@@ -44,14 +45,18 @@ final class PeerRehearsal {
     }
 
     private final PeerRoutes routes;
+    private final Map<Route, RefusedPassword> passwords;
     private final Map<Route, Trial> trials = new ConcurrentHashMap<>();
     private MemberReport report = MemberReport.unreachable("not queried");
 
     /// A server that has just started reports none.
     private String accessVersion = "";
 
-    PeerRehearsal(PeerRoutes routes) {
+    private List<String> access = List.of();
+
+    PeerRehearsal(PeerRoutes routes, Map<Route, RefusedPassword> passwords) {
         this.routes = routes;
+        this.passwords = passwords;
         trials.put(Route.STATUS, new Trial(Route.STATUS));
     }
 
@@ -61,6 +66,11 @@ final class PeerRehearsal {
         return results;
     }
 
+    /// Returns the last segment that the member has archived as a primary; null if it is unknown.
+    @Nullable String lastArchivedWal() {
+        return report.observed().lastArchivedWal();
+    }
+
     /// Tries the routes that are needed and due.
     ///
     /// @param logins false to leave out the logins, which cost far more than the requests
@@ -68,7 +78,10 @@ final class PeerRehearsal {
         boolean upstream =
                 !member.tags().noFailover() || own.view().leader().isHeldBy(member.name());
         need(Route.FAILSAFE, own.status().settings().failsafe() != FailsafeMode.OFF);
-        need(Route.REPLICATION, upstream && !own.status().tags().noStream());
+        need(
+                Route.REPLICATION,
+                (upstream || member.name().equals(streamsFrom(own.status())))
+                        && !own.status().tags().noStream());
         need(Route.REWIND, upstream && own.status().member().useRewind());
 
         Peer peer = new Peer(member.name(), Objects.toString(member.apiUrl(), ""));
@@ -83,6 +96,15 @@ final class PeerRehearsal {
                                 member.role(),
                                 String.valueOf(member.replicationState()))),
                 () -> status(peer, true));
+        List<String> now =
+                List.of(
+                        accessVersion,
+                        String.valueOf(member.connUrl()),
+                        String.valueOf(report.postmasterStart()));
+        if (!now.equals(access)) {
+            access = now;
+            passwords.values().forEach(password -> password.changed(member.name()));
+        }
         if (report.problem() != null) {
             return;
         }
@@ -99,6 +121,15 @@ final class PeerRehearsal {
         if (logins) {
             logIn(own, member, peer);
         }
+    }
+
+    /// Returns the member from which this one streams; null if there is none.
+    static @Nullable MemberName streamsFrom(HaStatus status) {
+        return status.postgres() instanceof LocalPostgres.Standby standby
+                        && standby.isStreaming()
+                        && standby.upstream() instanceof Upstream.Member upstream
+                ? upstream.name()
+                : null;
     }
 
     /// Returns the time until a route is due, if nothing changes.
@@ -143,6 +174,18 @@ final class PeerRehearsal {
         if (own.status().postgres().running() == null || expected(own, member) == null) {
             return;
         }
+        tryLogin(Route.REPLICATION, own.logins()::replicate, own, member, peer);
+        tryLogin(Route.REWIND, own.logins()::rewind, own, member, peer);
+    }
+
+    private void tryLogin(
+            Route route, PeerRoutes.Login login, Own own, MemberStatus member, Peer peer)
+            throws InterruptedException {
+        RefusedPassword password = Objects.requireNonNull(passwords.get(route));
+        Object configuration =
+                List.of(own.configuredAt(), own.postgresql().section("authentication"));
+        PeerRoutes.Login guarded =
+                server -> password.logIn(peer.name(), configuration, () -> login.run(server));
         boolean cutOff =
                 own.view().leader().isHeldBy(peer.name())
                         && !report.sendsTo(own.status().member().name());
@@ -153,22 +196,10 @@ final class PeerRehearsal {
                                 own.configuredAt(),
                                 own.postgresql(),
                                 accessVersion,
-                                String.valueOf(member.connUrl())),
+                                String.valueOf(member.connUrl()),
+                                password.generation()),
                         List.of(String.valueOf(report.postmasterStart()), cutOff));
-        // That alarm comes from the same login, and one series of refusals is enough.
-        if (own.status().alarms().stream()
-                .noneMatch(alarm -> alarm.is(AlarmCode.REPLICATION_LOGIN_REFUSED))) {
-            attempt(
-                    peer,
-                    Route.REPLICATION,
-                    circumstances,
-                    () -> checked(own.logins()::replicate, own, member, peer));
-        }
-        attempt(
-                peer,
-                Route.REWIND,
-                circumstances,
-                () -> checked(own.logins()::rewind, own, member, peer));
+        attempt(peer, route, circumstances, () -> checked(guarded, own, member, peer));
     }
 
     /// A failure counts only if the server has not been stopped or promoted since its last status.

@@ -2,21 +2,29 @@ package io.tamada.node.rehearsal;
 
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.dcs.peer.MemberObservations.Rehearsed;
+import io.tamada.dcs.peer.Rehearsal;
 import io.tamada.dcs.peer.Rehearsal.Route;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PlatformThreads;
+import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
+import io.tamada.pg.source.ArchiveAccess;
 import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -29,7 +37,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Rehearses the routes to all other members in the background. Only the verdict reads the results.
+/// Rehearses the routes to all other members in the background. The verdict reads the results.
 public final class Rehearsals implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Rehearsals.class.getName());
     private static final Duration TICK = Duration.ofSeconds(1);
@@ -40,9 +48,15 @@ public final class Rehearsals implements AutoCloseable {
 
     private static final Duration AFTER_ERROR = Duration.ofMinutes(1);
 
+    /// Long enough for a reload to follow the change of a password.
+    private static final Duration GRACE = Duration.ofSeconds(15);
+
     private final HaNode node;
     private final Function<ClusterSettings, ConfigDocument> postgresql;
     private final PeerRoutes routes;
+    private final Map<Route, RefusedPassword> passwords;
+    private final ArchiveAccess archive;
+    private final Reconciler upstreamLogin;
     private final Map<MemberName, PeerRehearsal> peers = new ConcurrentHashMap<>();
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(PlatformThreads.factory("rehearsal"));
@@ -58,6 +72,19 @@ public final class Rehearsals implements AutoCloseable {
         this.node = node;
         this.postgresql = postgresql;
         routes = new PeerRoutes(relay, node.time());
+        passwords =
+                Map.of(
+                        Route.REPLICATION,
+                        new RefusedPassword(node.time()),
+                        Route.REWIND,
+                        new RefusedPassword(node.time()));
+        archive = new ArchiveAccess(node.time());
+        upstreamLogin =
+                new Reconciler(
+                        node.time(),
+                        AlarmCode.REPLICATION_LOGIN_REFUSED,
+                        GRACE,
+                        "correct postgresql.authentication.replication, the role or pg_hba before the stream is interrupted");
         configuredAt = node.time().wall();
     }
 
@@ -95,7 +122,7 @@ public final class Rehearsals implements AutoCloseable {
         if (name.equals(node.status().member().name()) || peers.containsKey(name)) {
             return;
         }
-        PeerRehearsal rehearsal = new PeerRehearsal(routes);
+        PeerRehearsal rehearsal = new PeerRehearsal(routes, passwords);
         peers.put(name, rehearsal);
         var _ =
                 threads.submit(() -> {
@@ -110,6 +137,7 @@ public final class Rehearsals implements AutoCloseable {
                             Thread.sleep(AFTER_ERROR);
                         }
                     }
+                    passwords.values().forEach(password -> password.changed(name));
                     return peers.remove(name);
                 });
     }
@@ -133,6 +161,13 @@ public final class Rehearsals implements AutoCloseable {
             before = own(status, view, before);
             boolean logins = calm.hasPassed();
             rehearsal.run(before, member, logins);
+            if (view.leader().isHeldBy(name)) {
+                archive.update(
+                        before.logins().settings(),
+                        status.settings(),
+                        status.postgres(),
+                        rehearsal.lastArchivedWal());
+            }
             pause(change, logins ? rehearsal.untilDue() : TICK);
         }
     }
@@ -167,6 +202,28 @@ public final class Rehearsals implements AutoCloseable {
         changed();
     }
 
+    /// Returns what this member, as a standby, has found about its upstream and the archive. A
+    /// stream outlives a change of the password or the access rules, so that would show only in a
+    /// failover.
+    public List<Problem> findings() {
+        HaStatus status = node.status();
+        MemberName upstream = PeerRehearsal.streamsFrom(status);
+        PeerRehearsal peer = upstream == null ? null : peers.get(upstream);
+        Rehearsed login = peer == null ? null : peer.results().get(Route.REPLICATION);
+        boolean _ =
+                upstreamLogin.observed(
+                        "upstream",
+                        login != null && login.outcome().result() == Rehearsal.Result.REFUSED
+                                ? "a new replication connection to %s is refused: %s"
+                                        .formatted(upstream, login.outcome().error())
+                                : null);
+        List<Problem> all = new ArrayList<>(upstreamLogin.problems());
+        if (status.postgres() instanceof LocalPostgres.Standby) {
+            all.addAll(archive.findings());
+        }
+        return all;
+    }
+
     /// Adds the fields for the status document.
     public MemberObservations.Builder addTo(MemberObservations.Builder observations) {
         Map<String, Map<Route, Rehearsed>> results = new TreeMap<>();
@@ -177,5 +234,6 @@ public final class Rehearsals implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
+        archive.close();
     }
 }

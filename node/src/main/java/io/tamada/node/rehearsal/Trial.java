@@ -19,7 +19,7 @@ final class Trial {
     private static final Duration STATUS_RETRY = Duration.ofSeconds(2);
     private static final Duration RETRY_MAX = Duration.ofSeconds(10);
 
-    /// Repeated refusals lock an account under LDAP, a password policy or fail2ban.
+    /// Repeated refusals can make fail2ban block this host. A [RefusedPassword] is not sent again.
     private static final List<Duration> AFTER_REFUSED_LOGIN =
             List.of(Duration.ofMinutes(2), Duration.ofMinutes(15), Duration.ofHours(1));
 

@@ -1,5 +1,6 @@
 package io.tamada.pg.bootstrap;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.pg.data.Intent;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.login.Logins;
@@ -17,7 +18,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,24 +59,6 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
                 });
         return new BackupLayout(
                 wal == null ? null : asLinked(wal, intent.walLink()), tablespaces, arguments);
-    }
-
-    /// Returns the layout of a backup from a source that has its tablespaces where the member has.
-    ///
-    /// @param links the member's [DataDirectory#links]
-    static BackupLayout like(Map<String, Path> links, ProgramOptions options) {
-        Path wal = options.walDirectory();
-        List<Path> tablespaces = new ArrayList<>();
-        for (Map.Entry<String, Path> link : links.entrySet()) {
-            Path target = link.getValue();
-            if (link.getKey().startsWith("pg_tblspc/")) {
-                tablespaces.add(
-                        Objects.requireNonNullElse(mapped(options, target.toString()), target));
-            } else if (wal == null) {
-                wal = target;
-            }
-        }
-        return new BackupLayout(wal, tablespaces, List.of());
     }
 
     /// Returns the path by which the replaced data links to the directory, if it does.
@@ -124,7 +106,7 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
     /// Returns why `pg_basebackup` would reject a directory even after the data is deleted; null if
     /// all directories would be empty.
     public @Nullable String obstacle(Path root, Intent intent) throws IOException {
-        Obstacle mounted = mountPoint(root);
+        Finding mounted = mountPoint(root);
         if (mounted != null) {
             return mounted.text();
         }
@@ -144,11 +126,11 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
     }
 
     /// Returns why a directory can never be empty; null if all can.
-    @Nullable Obstacle mountPoint(Path root) {
+    @Nullable Finding mountPoint(Path root) {
         return Stream.concat(Stream.of(root), outside().stream())
                 .filter(directory -> Files.exists(directory.resolve("lost+found")))
                 .map(directory ->
-                        new Obstacle(
+                        CloneObstacles.obstacle(
                                 directory
                                         + " is a mount point that contains lost+found, and pg_basebackup requires an empty directory",
                                 "use a subdirectory"))

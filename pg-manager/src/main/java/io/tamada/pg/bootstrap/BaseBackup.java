@@ -1,5 +1,6 @@
 package io.tamada.pg.bootstrap;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.pg.data.DataReplacement;
@@ -93,10 +94,10 @@ public final class BaseBackup {
     }
 
     /// Returns why the backup would fail after it has begun; null if no reason was found.
-    @Nullable Obstacle obstacle(ServerAddress source, ProgramOptions options, Intent intent)
+    @Nullable Finding obstacle(ServerAddress source, ProgramOptions options, Intent intent)
             throws IOException, InterruptedException {
         CloneObstacles obstacles = new CloneObstacles(settings.get(), data);
-        Obstacle login = obstacles.ofLogin(() -> needsCertificate(source));
+        Finding login = obstacles.ofLogin(() -> needsCertificate(source));
         if (login != null) {
             return login;
         }

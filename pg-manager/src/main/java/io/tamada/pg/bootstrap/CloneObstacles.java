@@ -1,5 +1,7 @@
 package io.tamada.pg.bootstrap;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.UnusualFile;
@@ -19,46 +21,25 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Finds what would make a replica method fail after the data has been deleted. Changes nothing.
 /// Each method returns the obstacle, or null. What cannot be examined is no obstacle.
-public record CloneObstacles(ServerSettings settings, DataDirectory data) {
+record CloneObstacles(ServerSettings settings, DataDirectory data) {
 
     private static final System.Logger LOG = System.getLogger(CloneObstacles.class.getName());
 
     private interface Check {
-        @Nullable Obstacle obstacle() throws IOException, SQLException;
+        @Nullable Finding obstacle() throws IOException, SQLException;
     }
 
-    /// Returns the obstacle of the first method if each has one, without asking a source. That is
-    /// assumed to have its tablespaces where this member has.
-    public @Nullable Obstacle foreseen(List<UnusualFile> unusual) throws IOException {
-        List<Obstacle> found = new ArrayList<>();
-        for (ReplicaMethod method : settings.replicaMethods) {
-            Obstacle obstacle = ofMember(method, unusual);
-            if (obstacle == null && method instanceof ReplicaMethod.BaseBackupMethod(var options)) {
-                BackupLayout layout = BackupLayout.like(data.links(), options);
-                obstacle = layout.mountPoint(data.root());
-                obstacle = obstacle != null ? obstacle : ofLogin(() -> true);
-                obstacle =
-                        obstacle != null
-                                ? obstacle
-                                : ofLayout(
-                                        layout, (_, directory) -> isInherited(directory, options));
-            }
-            if (obstacle == null) {
-                return null;
-            }
-            found.add(obstacle);
-        }
-        return found.isEmpty() ? null : found.getFirst();
+    static Finding obstacle(String message, String remedy) {
+        return AlarmCode.CLONE_FAILED.finding(message, remedy);
     }
 
     /// Checks that the data can be deleted, and that the method needs nothing of it.
-    @Nullable Obstacle ofMember(ReplicaMethod method, List<UnusualFile> unusual) {
+    @Nullable Finding ofMember(ReplicaMethod method, List<UnusualFile> unusual) {
         if (method instanceof ReplicaMethod.CustomMethod custom && custom.keepData()) {
             return null;
         }
@@ -66,7 +47,7 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
             if (file.trait() == UnusualFile.Trait.LOCKED
                     || (file.trait() == UnusualFile.Trait.UNREADABLE
                             && Files.isDirectory(file.path()))) {
-                return new Obstacle(
+                return obstacle(
                         file.path() + " cannot be emptied",
                         "move it out of the data directory, or give the agent's user full access");
             }
@@ -75,7 +56,7 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
         for (Path point : Mounts.below(data.root())) {
             // The deletion spares a directory with lost+found.
             if (baseBackup || !Files.exists(point.resolve("lost+found"))) {
-                return new Obstacle(
+                return obstacle(
                         "the data directory cannot be emptied, because %s is a mount point"
                                 .formatted(point),
                         "mount it elsewhere");
@@ -87,7 +68,7 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
     /// Without the file of its certificate, libpq logs in without one.
     ///
     /// @param needsCertificate whether the source refuses such a login
-    @Nullable Obstacle ofLogin(BooleanSupplier needsCertificate) {
+    @Nullable Finding ofLogin(BooleanSupplier needsCertificate) {
         Credentials role = settings.replication;
         Map<String, Path> lost = new HashMap<>(role.files());
         lost.values().removeIf(file -> data.nameOf(file) == null || !Files.exists(file));
@@ -104,23 +85,23 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
             key = fails || needsCertificate.getAsBoolean() ? "sslkey" : null;
         }
         return key != null
-                ? new Obstacle(
+                ? obstacle(
                         "pg_basebackup needs %s to log in, which would be deleted with the data"
                                 .formatted(lost.get(key)),
                         "move it, and change postgresql.authentication.replication." + key)
                 : null;
     }
 
-    @Nullable Obstacle ofBaseBackup(
+    @Nullable Finding ofBaseBackup(
             BackupLayout layout, ProgramOptions options, SourceContent source) {
         for (Check check :
                 List.<Check>of(
-                        () -> ofLayout(layout, (name, _) -> isSent(name, source)),
+                        () -> ofLayout(layout, source),
                         () -> ofTargets(layout),
                         () -> ofServer(source, options),
                         () -> space(source))) {
             try {
-                Obstacle obstacle = check.obstacle();
+                Finding obstacle = check.obstacle();
                 if (obstacle != null) {
                     return obstacle;
                 }
@@ -136,15 +117,13 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
 
     /// `pg_basebackup` first creates the WAL and tablespace directories. It then fails on one that
     /// is no longer empty, or that the source sends as a part of its data directory.
-    ///
-    /// @param isSent tests a directory in the data directory, by its name there and its path
-    private @Nullable Obstacle ofLayout(BackupLayout layout, BiPredicate<String, Path> isSent) {
+    private @Nullable Finding ofLayout(BackupLayout layout, SourceContent source) {
         String remedy =
                 "give it another place with tablespace-mapping or waldir in postgresql.basebackup";
         for (Path directory : layout.outside()) {
             String name = data.nameOf(directory);
-            if (name != null && isSent.test(name, directory)) {
-                return new Obstacle(
+            if (name != null && isSent(name, source)) {
+                return obstacle(
                         "pg_basebackup cannot create %s, because it is inside the data directory"
                                 .formatted(directory),
                         remedy);
@@ -155,7 +134,7 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
             others.remove(location);
             for (Path other : others) {
                 if (Mounts.target(other).startsWith(Mounts.target(location))) {
-                    return new Obstacle(
+                    return obstacle(
                             "pg_basebackup needs the tablespace %s empty, but %s is in it"
                                     .formatted(location, other),
                             remedy);
@@ -174,19 +153,12 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
         }
     }
 
-    /// Whether the member has this directory from its source, and not from an option.
-    private static boolean isInherited(Path directory, ProgramOptions options) {
-        return !directory.equals(options.walDirectory())
-                && options.values("tablespace-mapping").stream()
-                        .noneMatch(mapping -> mapping.endsWith("=" + directory));
-    }
-
-    private static @Nullable Obstacle ofTargets(BackupLayout layout) {
+    private static @Nullable Finding ofTargets(BackupLayout layout) {
         for (Path directory : layout.outside()) {
             Path existing = Mounts.nearestExisting(directory);
             boolean dangling = Files.isSymbolicLink(directory) && !Files.exists(directory);
             if (dangling || !Files.isDirectory(existing) || !Files.isWritable(existing)) {
-                return new Obstacle(
+                return obstacle(
                         "pg_basebackup cannot write to " + directory,
                         "create that directory for the agent's user");
             }
@@ -194,11 +166,11 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
         return null;
     }
 
-    private static @Nullable Obstacle ofServer(SourceContent source, ProgramOptions options)
+    private static @Nullable Finding ofServer(SourceContent source, ProgramOptions options)
             throws SQLException {
         for (String location : source.tablespaces().values()) {
             if (UnusualFile.isTooLong(location)) {
-                return new Obstacle(
+                return obstacle(
                         "the source's tablespace %s has too long a path for a base backup"
                                 .formatted(location),
                         "move it");
@@ -212,7 +184,7 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
                                                     + Sql.literal(slot))
                             != null;
             if (exists == options.has("create-slot")) {
-                return new Obstacle(
+                return obstacle(
                         "the source %s slot %s"
                                 .formatted(exists ? "already has the" : "has no", slot),
                         "correct slot or create-slot in postgresql.basebackup");
@@ -223,12 +195,12 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
                                 source.session()
                                         .one(
                                                 "SELECT pg_is_in_recovery() AND NOT full_page_writes FROM pg_control_checkpoint()"))
-                ? new Obstacle("the source is a standby, and full_page_writes is off", "turn it on")
+                ? obstacle("the source is a standby, and full_page_writes is off", "turn it on")
                 : null;
     }
 
     /// Counts only what is certain to be needed, and all that the deletion may free.
-    private @Nullable Obstacle space(SourceContent source) throws IOException, SQLException {
+    private @Nullable Finding space(SourceContent source) throws IOException, SQLException {
         long lacking = Mounts.shortage(data.root(), source.tableBytes());
         if (lacking == 0) {
             return null;
@@ -238,7 +210,7 @@ public record CloneObstacles(ServerSettings settings, DataDirectory data) {
             lacking -= FileTrees.size(target);
         }
         return lacking > 0
-                ? new Obstacle(
+                ? obstacle(
                         "the source's tables do not fit into " + data.root(),
                         "free at least %s MB".formatted(Math.ceilDiv(lacking, 1 << 20)))
                 : null;

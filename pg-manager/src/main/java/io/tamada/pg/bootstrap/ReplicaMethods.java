@@ -1,5 +1,6 @@
 package io.tamada.pg.bootstrap;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.TaskProgress;
@@ -85,7 +86,7 @@ public final class ReplicaMethods {
             return null;
         }
         try {
-            Obstacle obstacle =
+            Finding obstacle =
                     new CloneObstacles(settings.get(), data).ofMember(method, UnusualFile.in(data));
             if (obstacle == null
                     && address != null
@@ -118,7 +119,7 @@ public final class ReplicaMethods {
         try {
             Intent intent = store.plan(Intent.Kind.CLONE).intent();
             BackupLayout layout = baseBackup.layout(address, options, intent);
-            Obstacle mounted = layout.mountPoint(data.root());
+            Finding mounted = layout.mountPoint(data.root());
             String blocked =
                     mounted != null ? mounted.text() : store.roomObstacle(layout.outside(), intent);
             return blocked != null && data.hasData()

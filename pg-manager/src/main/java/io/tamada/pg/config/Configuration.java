@@ -40,6 +40,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,6 +91,11 @@ public final class Configuration implements AutoCloseable {
     private final Starts starts;
     private final RestartCheck restart;
     private final Reconciler rewrites;
+
+    /// When the server last loaded its files, and the same at the last look for a pending restart.
+    private volatile String loadedAt = "";
+
+    private volatile String comparedAt = "";
 
     /// @param settings returns the current settings
     /// @param bootstrapping tells whether a bootstrap is in progress, which has the files to itself
@@ -378,6 +384,7 @@ public final class Configuration implements AutoCloseable {
 
     /// Takes note of a probe that the server has answered.
     public void answered(SqlProbe.Facts facts) {
+        loadedAt = facts.loadedAt();
         PgVersion version = new PgVersion(facts.version());
         contents.serverRuns(version);
         Content content = writer.written();
@@ -450,20 +457,21 @@ public final class Configuration implements AutoCloseable {
         trials.repeatIfDue();
         // The copies must keep no removed password, and give a new member no revoked access rule.
         writer.saveBackups();
-        if (state.pendingRestart().isPending()) {
+        if (state.pendingRestart().isPending() || !loadedAt.equals(comparedAt)) {
             recheckPending();
         }
     }
 
-    /// `ALTER SYSTEM RESET` ends a pending restart without the agent.
+    /// `ALTER SYSTEM` and a reload begin or end a pending restart without the agent.
     private void recheckPending() {
+        String loaded = loadedAt;
         try {
-            Set<String> pending = differing().reasons().keySet();
-            if (!state.pendingRestart().reasons().keySet().stream()
-                    .allMatch(name ->
-                            pending.contains(name) || RecoverySettings.NAMES.contains(name))) {
-                state.requestRewrite();
+            Set<String> published = new HashSet<>(state.pendingRestart().reasons().keySet());
+            published.removeAll(RecoverySettings.NAMES);
+            if (!published.equals(differing().reasons().keySet())) {
+                rewriteSoon();
             }
+            comparedAt = loaded;
         } catch (SQLException e) {
             // The next check tries again.
         }

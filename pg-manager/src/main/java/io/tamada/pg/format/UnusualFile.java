@@ -33,8 +33,7 @@ public record UnusualFile(Path path, String name, Trait trait) {
         /// Not writable, and the agent cannot change that, because it belongs to another user.
         FOREIGN,
         /// A directory whose entries cannot be deleted.
-        LOCKED,
-        LONG_NAME
+        LOCKED
     }
 
     /// Searches all but the directories that only the server fills, which may have millions of
@@ -65,9 +64,6 @@ public record UnusualFile(Path path, String name, Trait trait) {
             // It may have been deleted in the meantime.
             if (!traits.isEmpty() && Files.exists(path)) {
                 traits.forEach(trait -> found.add(new UnusualFile(path, name, trait)));
-            }
-            if (isTooLong(name) && (file.isRegularFile() || file.isDirectory())) {
-                found.add(new UnusualFile(path, name, Trait.LONG_NAME));
             }
             if (file.isDirectory()
                     && !traits.contains(Trait.UNREADABLE)

@@ -1,7 +1,8 @@
 package io.tamada.pg.health;
 
+import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -10,19 +11,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The defaults under which a commit does not wait for a standby. What a session sets for itself
 /// cannot be seen.
 ///
 /// A subscription has a default of its own, which is `off`. The publisher forgets what the
 /// subscriber has confirmed, so rows that a failover loses are never sent again.
-///
-/// @param scopes their kinds. They are published, so they have no names of roles or databases
-/// @param subscriptions the quoted names of the enabled subscriptions that have `off`; one with
-///   `local` is the user's choice
-record CommitDurability(List<String> scopes, List<String> subscriptions) {
-
-    static final CommitDurability NONE = new CommitDurability(List.of(), List.of());
+final class CommitDurability implements ServerCheck {
 
     private static final AlarmCode SUBSCRIPTION =
             AlarmCode.warning(
@@ -36,7 +32,29 @@ record CommitDurability(List<String> scopes, List<String> subscriptions) {
              WHERE subenabled AND subname !~ '^citus_shard_'\
             """;
 
-    static CommitDurability of(Connection server, int version) throws SQLException {
+    /// The kinds of those defaults. They are published, so they have no names of roles or
+    /// databases.
+    private volatile @Nullable List<String> published;
+
+    @Override
+    public String id() {
+        return MemberObservations.COMMIT_CHECK;
+    }
+
+    @Override
+    public List<Finding> run(CheckedServer server) throws SQLException {
+        List<String> subscriptions = server.sql().call(session -> read(session, server.version()));
+        return server.waitsForStandbys() ? findings(subscriptions) : List.of();
+    }
+
+    @Override
+    public void addTo(MemberObservations.Builder observations) {
+        observations.asynchronousCommit(published);
+    }
+
+    /// Returns the quoted names of the enabled subscriptions that have `off`. One with `local` is
+    /// the user's choice.
+    private List<String> read(Connection server, int version) throws SQLException {
         Set<String> scopes = new LinkedHashSet<>();
         List<String> subscriptions = new ArrayList<>();
         try (Statement statement = server.createStatement();
@@ -48,7 +66,8 @@ record CommitDurability(List<String> scopes, List<String> subscriptions) {
                 }
             }
         }
-        return new CommitDurability(List.copyOf(scopes), List.copyOf(subscriptions));
+        published = List.copyOf(scopes);
+        return subscriptions;
     }
 
     /// A default of the agent's own role hides that of the server, so the files are read too.
@@ -68,15 +87,14 @@ record CommitDurability(List<String> scopes, List<String> subscriptions) {
                 .formatted(version >= 100_000 ? OF_SUBSCRIPTIONS : "");
     }
 
-    /// Returns the alarm of a primary whose other commits wait for a standby.
-    List<Problem> problems() {
+    private static List<Finding> findings(List<String> subscriptions) {
         if (subscriptions.isEmpty()) {
             return List.of();
         }
         String first = subscriptions.getFirst();
         int more = subscriptions.size() - 1;
         return List.of(
-                SUBSCRIPTION.problem(
+                SUBSCRIPTION.finding(
                         "a failover could lose rows of subscription %s%s, whose commits do not wait for a standby"
                                 .formatted(first, more > 0 ? " and " + more + " more" : ""),
                         "in its database, run ALTER SUBSCRIPTION %s SET (synchronous_commit = 'on'), or set 'local' to accept that"

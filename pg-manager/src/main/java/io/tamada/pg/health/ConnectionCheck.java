@@ -47,12 +47,15 @@ public final class ConnectionCheck {
 
     private boolean reloaded;
     private long attemptNanos;
-    private @Nullable Finding finding;
+    private @Nullable Failure finding;
 
     /// The server's state at the last failed attempt; null after a success.
     private volatile @Nullable Sample lastFailure;
 
-    private record Finding(Cause cause, String detail, long sinceNanos) {}
+    /// The [#access] under which the password was refused; null unless it was.
+    private volatile @Nullable List<Object> refusedUnder;
+
+    private record Failure(Cause cause, String detail, long sinceNanos) {}
 
     private record Sample(
             long attemptNanos,
@@ -76,7 +79,7 @@ public final class ConnectionCheck {
 
     /// Null while the last attempt succeeded.
     synchronized ServerHealth.@Nullable ConnectionFailure failure() {
-        Finding known = finding;
+        Failure known = finding;
         return known == null
                 ? null
                 : new ServerHealth.ConnectionFailure(
@@ -90,6 +93,7 @@ public final class ConnectionCheck {
         checked = null;
         finding = null;
         lastFailure = null;
+        refusedUnder = null;
     }
 
     /// Brings the next attempt forward, because a reload can stop logins.
@@ -123,11 +127,18 @@ public final class ConnectionCheck {
     }
 
     private void attempt(OsProcess server, long begun) {
-        Finding found = null;
+        List<Object> refused = refusedUnder;
+        // The session outlives a change of the password. Repeated refusals could lock the account.
+        if (refused != null && refused.equals(access())) {
+            return;
+        }
+        refusedUnder = null;
+        Failure found = null;
         try (Connection _ = Sql.openSecond(logins.local())) {
             lastFailure = null;
             sql.releaseWalSender();
         } catch (SQLException e) {
+            refusedUnder = Sql.isPasswordRefused(e) ? access() : null;
             List<OsProcess> processes = ServerProcesses.all(postmaster);
             Sample before = lastFailure;
             Sample now =
@@ -149,7 +160,7 @@ public final class ConnectionCheck {
             Cause cause = failure.cause(failure.needsTcpAttempt() && answersOverTcp());
             if (cause != null) {
                 found =
-                        new Finding(
+                        new Failure(
                                 cause,
                                 usage.isStopped()
                                         ? "the postmaster has been stopped by a signal"
@@ -161,9 +172,22 @@ public final class ConnectionCheck {
         }
     }
 
-    private void report(OsProcess server, @Nullable Finding found) {
+    /// Returns what decides whether the agent's password is accepted: the password, the role and
+    /// the loaded access rules. Returns null if the agent has no session to ask.
+    private @Nullable List<Object> access() {
+        try {
+            String version =
+                    sql.one(
+                            "SELECT xmin::text || ' ' || pg_conf_load_time() FROM pg_authid WHERE rolname = session_user");
+            return List.of(logins.local(), String.valueOf(version));
+        } catch (SQLException _) {
+            return null;
+        }
+    }
+
+    private void report(OsProcess server, @Nullable Failure found) {
         synchronized (this) {
-            Finding before = finding;
+            Failure before = finding;
             if (!server.equals(checked) || (before == null && found == null)) {
                 return;
             }
@@ -173,7 +197,7 @@ public final class ConnectionCheck {
             // A different cause restarts the timeout.
             finding =
                     before != null && found != null
-                            ? new Finding(found.cause(), found.detail(), attemptNanos)
+                            ? new Failure(found.cause(), found.detail(), attemptNanos)
                             : found;
         }
         changes.notifyListeners();

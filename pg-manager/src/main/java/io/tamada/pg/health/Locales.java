@@ -1,7 +1,7 @@
 package io.tamada.pg.health;
 
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// What the locales of the data need from this host, and what it lacks. WAL replay uses no locale,
 /// so a standby that lacks one, or sorts differently, streams like any other.
 ///
-/// The problems are published, so they name locales, and no databases or collations.
+/// The findings are published, so they name locales, and no databases or collations.
 ///
 /// @param unversioned whether a locale depends on the C library, and has no recorded version
-record Locales(List<Problem> problems, boolean unversioned) {
+record Locales(List<Finding> findings, boolean unversioned) {
     /// What PostgreSQL raises for a locale that it cannot load, and for ICU in a build without it.
     private static final Set<String> UNUSABLE = Set.of("22023", "0A000", "XX000");
 
@@ -43,7 +43,7 @@ record Locales(List<Problem> problems, boolean unversioned) {
 
     /// A session that has once failed to load a locale never finds it, so this needs a new one.
     static Locales ofDatabases(Connection server) throws SQLException {
-        List<Problem> problems = new ArrayList<>();
+        List<Finding> findings = new ArrayList<>();
         boolean unversioned = false;
         try (Statement statement = server.createStatement();
                 ResultSet rows = statement.executeQuery(DATABASES)) {
@@ -56,7 +56,7 @@ record Locales(List<Problem> problems, boolean unversioned) {
                                     server,
                                     "SELECT set_config('lc_time', %s, true)"
                                             .formatted(Sql.literal(libc)))) {
-                        problems.add(missing(libc, consequence));
+                        findings.add(missing(libc, consequence));
                     }
                 }
                 String locale = rows.getString(4);
@@ -69,16 +69,16 @@ record Locales(List<Problem> problems, boolean unversioned) {
                                     server,
                                     "SELECT pg_database_collation_actual_version(%s::oid)"
                                             .formatted(rows.getString(1)));
-                    compare("a database", locale, recorded, actual, problems);
+                    compare("a database", locale, recorded, actual, findings);
                 }
             }
         }
-        return new Locales(problems, unversioned);
+        return new Locales(findings, unversioned);
     }
 
     /// Checks the collations that are in use in the database of a new session.
     static Locales ofCollations(Connection database) throws SQLException {
-        List<Problem> problems = new ArrayList<>();
+        List<Finding> findings = new ArrayList<>();
         boolean unversioned = false;
         try (Statement statement = database.createStatement();
                 ResultSet rows = statement.executeQuery(COLLATIONS)) {
@@ -86,7 +86,7 @@ record Locales(List<Problem> problems, boolean unversioned) {
                 String locale = rows.getString(3);
                 String recorded = rows.getString(4);
                 if (fails(database, "SELECT 'a'::text < 'b' COLLATE " + rows.getString(2))) {
-                    problems.add(missing(locale, "queries that use a collation fail there"));
+                    findings.add(missing(locale, "queries that use a collation fail there"));
                 } else if (recorded == null) {
                     unversioned |= sortsByLibrary(locale);
                 } else {
@@ -95,11 +95,11 @@ record Locales(List<Problem> problems, boolean unversioned) {
                                     database,
                                     "SELECT pg_collation_actual_version(%s::oid)"
                                             .formatted(rows.getString(1)));
-                    compare("a collation", locale, recorded, actual, problems);
+                    compare("a collation", locale, recorded, actual, findings);
                 }
             }
         }
-        return new Locales(problems, unversioned);
+        return new Locales(findings, unversioned);
     }
 
     private static boolean isBuiltIn(String locale) {
@@ -123,8 +123,8 @@ record Locales(List<Problem> problems, boolean unversioned) {
         }
     }
 
-    private static Problem missing(String locale, String consequence) {
-        return AlarmCode.LOCALE_MISSING.problem(
+    private static Finding missing(String locale, String consequence) {
+        return AlarmCode.LOCALE_MISSING.finding(
                 "this host lacks the locale " + locale + ", so " + consequence,
                 "install the locale and run tamadactl reload CLUSTER; restart PostgreSQL if the alarm stays");
     }
@@ -134,10 +134,10 @@ record Locales(List<Problem> problems, boolean unversioned) {
             String locale,
             String recorded,
             @Nullable String actual,
-            List<Problem> problems) {
+            List<Finding> findings) {
         if (!recorded.equals(actual)) {
-            problems.add(
-                    AlarmCode.COLLATION_DIFFERS.problem(
+            findings.add(
+                    AlarmCode.COLLATION_DIFFERS.finding(
                             "%s was built with version %s of the locale %s, but this host has %s, so its indexes may give wrong results there"
                                     .formatted(
                                             user,

@@ -39,7 +39,7 @@ public final class Probes {
     private final MissingWalDetector walDetector;
     private final HealthWatch health;
     private final StandbyWatch standbys;
-    private final ServerReadBack readBack;
+    private final ServerChecks checks;
     private final PositionProbe positions;
     private final ParameterPause parameterPause;
     private final ReplayTime replay = new ReplayTime();
@@ -64,7 +64,7 @@ public final class Probes {
             MissingWalDetector walDetector,
             HealthWatch health,
             StandbyWatch standbys,
-            ServerReadBack readBack) {
+            ServerChecks checks) {
         this.time = time;
         this.data = data;
         this.sql = sql;
@@ -76,7 +76,7 @@ public final class Probes {
         this.walDetector = walDetector;
         this.health = health;
         this.standbys = standbys;
-        this.readBack = readBack;
+        this.checks = checks;
         positions = new PositionProbe(data, sql);
         parameterPause = new ParameterPause(control, sql);
     }
@@ -93,15 +93,14 @@ public final class Probes {
         delaysReplay = answers.delaysReplay() && !(paused && parameterPause.isInEffect(by));
         if (answers.takeReload()) {
             health.reloaded();
-            readBack.reloaded();
+            checks.reloaded();
         }
         health.update(seen);
         standbys.update(seen, ordered.cluster());
-        readBack.update(asked);
+        checks.update(asked);
         redo = asked.running() == null ? null : answers.redo();
         walShortage = WalSpace.shortage(data, sql, asked, redo);
-        replay.update(
-                asked, answers.hasRecoveryConflict() || readBack.delaysReplay(), time.nanos());
+        replay.update(asked, answers.hasRecoveryConflict() || checks.delaysReplay(), time.nanos());
         return new Look(asked, seen, state.sawOrphans());
     }
 
@@ -146,10 +145,10 @@ public final class Probes {
 
     public List<Problem> problems() {
         return Stream.of(
-                        readBack.problems(),
+                        checks.findings(),
                         answers.problems(),
                         refusesQueries ? List.of(ClosedStandbyProbe.PROBLEM) : List.<Problem>of())
-                .flatMap(List::stream)
+                .<Problem>flatMap(List::stream)
                 .toList();
     }
 
@@ -160,7 +159,7 @@ public final class Probes {
 
     /// Returns what the periodic checks of the running server have seen.
     public MemberObservations observations() {
-        return readBack.observations(isPrimary && !answers.hasAsynchronousDefaults()).toBuilder()
+        return checks.observations(isPrimary && !answers.hasAsynchronousDefaults()).toBuilder()
                 .backlog(replay.backlog())
                 .slotsAhead(answers.slotsAhead())
                 .slotsMissing(answers.slotsMissing())

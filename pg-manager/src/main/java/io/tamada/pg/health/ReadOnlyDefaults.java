@@ -1,6 +1,8 @@
 package io.tamada.pg.health;
 
 import io.tamada.dcs.peer.MemberObservations;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.settings.ServerSettings;
 import java.nio.file.Path;
@@ -12,11 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the defaults under which the server refuses writes as a primary. The agent's sessions turn
 /// the parameter off, so it is read from the files and the catalog. A read-only role is normal, and
 /// counts only if it owns a database.
-final class ReadOnlyDefaults {
+final class ReadOnlyDefaults implements ServerCheck {
     private static final String PARAMETER = "default_transaction_read_only";
 
     private static final String QUERY =
@@ -35,18 +38,43 @@ final class ReadOnlyDefaults {
             """
                     .formatted(PARAMETER);
 
-    /// @param scopes for what the parameter is on. They are published, so they have no names
-    /// @param unasked a sentence for each default of the whole server that the member's
-    ///   configuration does not ask for
-    record Found(List<String> scopes, List<String> unasked) {}
+    /// For what the parameter is on. These are published, so they have no names.
+    private volatile @Nullable List<String> published;
 
     /// The file that has turned the parameter on; empty if none has.
     private String file = "";
 
     private String loadTime = "";
 
+    @Override
+    public String id() {
+        return AlarmCode.PRIMARY_READ_ONLY.id();
+    }
+
+    @Override
+    public boolean mayBeTransient() {
+        return true;
+    }
+
+    /// A standby is left to the verdict, which compares it with its primary and knows whether it
+    /// could be promoted.
+    @Override
+    public List<Finding> run(CheckedServer server) throws SQLException {
+        List<Finding> found =
+                server.sql()
+                        .call(session -> read(session, server.settings(), server.files().conf()));
+        return server.isPrimary() ? found : List.of();
+    }
+
+    @Override
+    public void addTo(MemberObservations.Builder observations) {
+        observations.readOnly(published);
+    }
+
+    /// Returns the defaults of the whole server that the member's configuration does not ask for.
+    ///
     /// @param conf the file that the agent writes
-    synchronized Found check(Connection server, ServerSettings settings, Path conf)
+    private synchronized List<Finding> read(Connection server, ServerSettings settings, Path conf)
             throws SQLException {
         Set<String> scopes = new TreeSet<>();
         List<String> places = new ArrayList<>();
@@ -76,10 +104,12 @@ final class ReadOnlyDefaults {
                 || (variant == null ? !file.isEmpty() : Values.bool(variant).orElse(false))) {
             scopes.add(MemberObservations.WHOLE_SERVER);
         }
-        return new Found(
-                List.copyOf(scopes),
-                places.stream()
-                        .map(place -> "writes fail, because " + place + " turns on " + PARAMETER)
-                        .toList());
+        published = List.copyOf(scopes);
+        return places.stream()
+                .map(place ->
+                        AlarmCode.PRIMARY_READ_ONLY.finding(
+                                "writes fail, because " + place + " turns on " + PARAMETER,
+                                "reset it there and run tamadactl reload CLUSTER; if it is intended, put it into postgresql.parameters instead"))
+                .toList();
     }
 }

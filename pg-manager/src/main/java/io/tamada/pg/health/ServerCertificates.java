@@ -3,9 +3,9 @@ package io.tamada.pg.health;
 import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.dcs.tls.CertificateExpiry;
 import io.tamada.ha.limits.Input;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.pg.internal.Credentials;
-import io.tamada.pg.login.Logins;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -17,7 +17,6 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,19 +24,27 @@ import java.util.stream.Stream;
 
 /// Reports the certificates of the server and of the members' logins, and their CAs, before they
 /// expire.
-final class ServerCertificates {
+final class ServerCertificates implements ServerCheck {
 
     private String loaded = "";
     private List<X509Certificate> served = List.of();
 
-    /// Called by one thread at a time. It connects only after the server has loaded its files.
-    List<Problem> check(ServerSettings settings, KeptSession sql, Logins logins, Instant now)
+    @Override
+    public String id() {
+        return AlarmCode.CERTIFICATE_EXPIRED.id();
+    }
+
+    /// It connects only after the server has loaded its files.
+    @Override
+    public List<Finding> run(CheckedServer server)
             throws SQLException, IOException, GeneralSecurityException {
+        ServerSettings settings = server.settings();
+        KeptSession sql = server.sql();
         CertificateExpiry all = new CertificateExpiry();
         String loadTime =
                 sql.one("SELECT pg_conf_load_time()::text WHERE current_setting('ssl') = 'on'");
         boolean usesTls = loadTime != null;
-        ServerAddress address = logins.localAddress(false);
+        ServerAddress address = server.logins().localAddress(false);
         if (loadTime != null && !address.host().startsWith("/")) {
             if (!loadTime.equals(loaded)) {
                 served = ServedCertificate.chain(address);
@@ -56,7 +63,7 @@ final class ServerCertificates {
             authorities.add(settings.dataDir.resolve(ofClients));
         }
         authorities.forEach(file -> all.addAuthorities(file.toString(), read(file)));
-        return all.problems(now);
+        return all.findings(server.now());
     }
 
     /// Returns the files that a libpq setting names for the members' logins.

@@ -1,6 +1,7 @@
 package io.tamada.pg.health;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.pg.format.ServerMessages;
 import io.tamada.pg.internal.SideFile;
@@ -19,7 +20,7 @@ import java.util.List;
 
 /// The ways in which a running server can differ from its configuration, or fail at its job,
 /// without any order failing. Each query returns one sentence per difference.
-enum ServerCondition {
+enum ServerCondition implements ServerCheck {
 
     /// With an invalid line in any file, a reload applies nothing or skips that line, and the next
     /// start fails. A parameter that only needs a restart is reported as a pending restart.
@@ -297,13 +298,33 @@ enum ServerCondition {
     };
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of a text and an enum
-    final AlarmCode code;
+    private final AlarmCode code;
 
-    final String remedy;
+    private final String remedy;
 
     ServerCondition(AlarmCode code, String remedy) {
         this.code = code;
         this.remedy = remedy;
+    }
+
+    @Override
+    public String id() {
+        return code.id();
+    }
+
+    @Override
+    public boolean mayBeTransient() {
+        return true;
+    }
+
+    @Override
+    public List<Finding> run(CheckedServer server) throws SQLException {
+        return server
+                .sql()
+                .call(session -> differences(session, server.version(), server.files().conf()))
+                .stream()
+                .map(difference -> code.finding(difference, remedy))
+                .toList();
     }
 
     /// @param conf the file that the agent writes

@@ -171,7 +171,7 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
                                                         file.name().replaceFirst("/[^/]*$", ""))
                                         ? "is a special file in a directory that the source lacks"
                                         : null;
-                        case UNREADABLE, LOCKED, LONG_NAME -> null;
+                        case UNREADABLE, LOCKED -> null;
                     };
             if (problem != null) {
                 return "pg_rewind would fail, because %s %s: move it out of the data directory"

@@ -49,6 +49,10 @@ public final class LoginRehearsal {
         binaries = new Binaries(() -> settings);
     }
 
+    public ServerSettings settings() {
+        return settings;
+    }
+
     /// Whether a promotion changes the access rules, so that a login to a standby proves nothing.
     public boolean rulesDependOnRole() {
         return !settings.hba.byRole().isEmpty() || !settings.ident.byRole().isEmpty();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -371,6 +372,16 @@ public final class Sql {
     public static boolean isLoginRefused(SQLException e) {
         String state = String.valueOf(e.getSQLState());
         return state.startsWith("28") || state.equals("08004");
+    }
+
+    /// Whether the password was refused, so that more attempts could lock the account. A
+    /// directory's refusal has no SQLSTATE of its own.
+    public static boolean isPasswordRefused(SQLException e) {
+        return "28P01".equals(e.getSQLState())
+                || Stream.of("password", "LDAP", "PAM", "RADIUS")
+                        .anyMatch(method ->
+                                String.valueOf(e.getMessage())
+                                        .contains(method + " authentication failed"));
     }
 
     public static String literal(String text) {

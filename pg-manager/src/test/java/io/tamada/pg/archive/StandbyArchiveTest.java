@@ -16,9 +16,13 @@ import io.tamada.pg.BareServer;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.guard.Leases;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.source.ArchiveAccess;
+import io.tamada.testkit.internal.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +136,32 @@ class StandbyArchiveTest extends ServerFixture {
         return server.manager.currentProblems().stream()
                 .filter(p -> p.code().equals(code))
                 .toList();
+    }
+
+    @Test
+    void aStandbyReportsThatItCannotFetchWhatTheLeaderHasArchived() throws IOException {
+        ManualTime time = new ManualTime();
+        String segment = "0000000100000007000000AB";
+        ServerSettings settings = two.site().settings;
+        try (ArchiveAccess access = new ArchiveAccess(time)) {
+            two.await(
+                    "the finding",
+                    seen -> {
+                        access.update(settings, ClusterSettings.DEFAULT, seen, segment);
+                        return !access.findings().isEmpty();
+                    });
+            assertThat(access.findings().getFirst().message())
+                    .contains("exit code 1 for " + segment);
+
+            Files.writeString(archive.resolve(segment), "WAL");
+            two.await(
+                    "its end",
+                    seen -> {
+                        time.advance(Duration.ofMinutes(1));
+                        access.update(settings, ClusterSettings.DEFAULT, seen, segment);
+                        return access.findings().isEmpty();
+                    });
+        }
     }
 
     @Test

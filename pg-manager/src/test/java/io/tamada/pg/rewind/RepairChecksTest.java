@@ -300,9 +300,7 @@ class RepairChecksTest extends ServerFixture {
     void whatTheSourceCannotSendIsFoundBeforehand() throws IOException {
         diverge();
         Path unreadable = write(leader.data().resolve("saved/pg_hba.conf"), "x", "---------");
-        leader.await(
-                "the alarm",
-                _ -> leader.problems().toString().contains("cannot read " + unreadable));
+
         assertThat(refused(rewind(), "saved/pg_hba.conf").retry()).isTrue();
         Files.delete(unreadable);
 
@@ -397,15 +395,13 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void aTablespaceInsideTheDataDirectoryIsReportedAndNeverDestroyed() throws IOException {
+    void aTablespaceInsideTheDataDirectoryIsNeverDestroyed() throws IOException {
         Path inside = Files.createDirectory(old.data().resolve("extra"));
         Path outside = folder.resolve("extra");
         old.sql("CREATE TABLESPACE extra LOCATION '" + inside + "'");
         old.sql("CREATE TABLE public.t TABLESPACE extra AS SELECT 7 AS x");
         use(leader, "basebackup", Map.of("tablespace-mapping", inside + "=" + outside));
         diverge();
-        old.await(
-                "the alarm", _ -> old.problems().toString().contains("could not be cloned again"));
 
         refused(rewind(), "inside the data directory");
         refused(reinitialize(), "inside the data directory");

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Finding;
+import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.PostgresManager;
@@ -13,8 +15,8 @@ import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
 import io.tamada.pg.os.Background;
-import io.tamada.pg.os.Job;
-import io.tamada.pg.server.ServerLog;
+import io.tamada.pg.os.OsProcess;
+import io.tamada.pg.server.Changes;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.ManualTime;
@@ -29,6 +31,8 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,16 +40,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A running server differs from its configuration, although no order has failed.
 @Tag("integration")
-class ServerReadBackTest extends ServerFixture {
+class ServerChecksTest extends ServerFixture {
 
     private final ManualTime time = new ManualTime();
-    private final Map<ServerParts, ServerReadBack> readBacks = new HashMap<>();
+    private final Map<ServerParts, ServerChecks> allChecks = new HashMap<>();
 
-    private ServerReadBack readBack(ServerParts instance) {
-        return readBacks.computeIfAbsent(
+    private ServerChecks checks(ServerParts instance) {
+        return allChecks.computeIfAbsent(
                 instance,
                 of ->
-                        new ServerReadBack(
+                        new ServerChecks(
                                 new Background(time),
                                 () -> of.settings,
                                 of.files,
@@ -60,13 +64,13 @@ class ServerReadBackTest extends ServerFixture {
                 List.of(codes).toString(),
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
-                    readBack(instance).update(seen);
-                    return readBack(instance).problems().stream()
+                    checks(instance).update(seen);
+                    return checks(instance).findings().stream()
                             .map(problem -> problem.code().id())
                             .toList()
                             .equals(List.of(codes));
                 });
-        return readBack(instance).problems().stream().map(Problem::message).toList().toString();
+        return checks(instance).findings().stream().map(Finding::message).toList().toString();
     }
 
     private static String append(Path file, String lines) throws IOException {
@@ -209,9 +213,9 @@ class ServerReadBackTest extends ServerFixture {
                 "asynchronous commit for " + List.of(scopes),
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
-                    readBack(instance).update(seen);
+                    checks(instance).update(seen);
                     return List.of(scopes)
-                            .equals(readBack(instance).observations(false).asynchronousCommit());
+                            .equals(checks(instance).observations(false).asynchronousCommit());
                 });
     }
 
@@ -237,7 +241,7 @@ class ServerReadBackTest extends ServerFixture {
         server.sql("ALTER SUBSCRIPTION \"Feed\" SET (synchronous_commit = 'off')");
         await(server, instance, "subscription_not_synchronous");
 
-        String remedy = readBack(instance).problems().getFirst().remedy();
+        String remedy = checks(instance).findings().getFirst().remedy();
         server.sql(remedy.substring(remedy.indexOf("ALTER"), remedy.indexOf(')') + 1));
         awaitAsynchronous(server, instance);
         instance.sql.close();
@@ -353,36 +357,85 @@ class ServerReadBackTest extends ServerFixture {
     }
 
     @Test
-    @Tag("full")
-    void aStreamThatCouldNotBeOpenedAgainIsReported() {
-        TestServer primary = server("one");
-        TestServer standby = server("two");
-        primary.bootstrap(standby);
-        primary.sql("ALTER ROLE repl PASSWORD 'another'");
-        ServerParts instance = standby.site();
-        assertThat(await(standby, instance, "replication_login_refused")).contains("28P01");
+    void theAgentRepeatsItsRefusedPasswordOnlyAfterTheRoleHasChanged() throws Exception {
+        TestServer server = server("one");
+        server.bootstrap();
+        ServerParts instance = server.site();
+        String stored =
+                String.valueOf(
+                        instance.sql.one("SELECT rolpassword FROM pg_authid WHERE rolname = user"));
+        ConnectionCheck check =
+                new ConnectionCheck(
+                        new Background(time),
+                        instance.postmaster,
+                        instance.logins,
+                        instance.sql,
+                        new Changes());
+        OsProcess process = Objects.requireNonNull(instance.postmaster.find()).process();
+        BooleanSupplier isRefused =
+                () -> {
+                    time.advance(Duration.ofSeconds(3));
+                    check.check(process, ClusterSettings.DEFAULT, true);
+                    return check.failure() != null;
+                };
+
+        instance.sql.execute("ALTER ROLE CURRENT_USER PASSWORD 'another'");
+        long end = time.nanos() + Duration.ofMinutes(1).toNanos();
+        TestServer.awaitTrue(
+                "a minute of refusal", () -> isRefused.getAsBoolean() && time.nanos() > end);
+        assertThat(logLines(server, "password authentication failed")).isEqualTo(1);
+
+        instance.sql.execute("ALTER ROLE CURRENT_USER PASSWORD " + Sql.literal(stored));
+        TestServer.awaitTrue("the login", () -> !isRefused.getAsBoolean());
         instance.sql.close();
     }
 
     @Test
-    void aRefusedLoginIsNotRepeatedWithEveryCheck() throws IOException {
-        TestServer primary = server("one");
-        TestServer standby = server("two");
-        primary.bootstrap(standby);
-        primary.sql("ALTER ROLE repl PASSWORD 'another'");
-        ServerParts instance = standby.site();
-        long end = time.nanos() + Duration.ofSeconds(90).toNanos();
-        standby.await(
-                "90 s",
-                seen -> {
-                    time.advance(Duration.ofSeconds(2));
-                    readBack(instance).update(seen);
-                    return time.nanos() > end && !readBack(instance).problems().isEmpty();
-                });
+    void aRestartIsPendingAfterAlterSystemAndAReload() {
+        TestServer server = server("one");
+        server.bootstrap();
 
-        assertThat(Files.readAllLines(ServerLog.file(primary.site().settings, primary.site().data)))
-                .filteredOn(line -> line.contains("password authentication failed"))
-                .hasSizeBetween(1, 3);
+        // This starts the periodic work.
+        assertThat(server.manager.facts().storageFault()).isNull();
+
+        set(server, "max_files_per_process = 777");
+
+        server.await(
+                "the pending restart",
+                seen ->
+                        seen instanceof LocalPostgres.Primary primary
+                                && primary.server()
+                                        .pendingRestart()
+                                        .reasons()
+                                        .containsKey("max_files_per_process"));
+    }
+
+    @Test
+    void aPrimaryPublishesItsLastArchivedSegment() {
+        TestServer server =
+                server(
+                        "one",
+                        Map.of(
+                                "parameters",
+                                parameters(
+                                        Map.of(
+                                                "archive_mode",
+                                                "on",
+                                                "archive_command",
+                                                "/bin/true"))));
+        server.bootstrap();
+        ServerParts instance = server.site();
+        String segment =
+                server.sql("SELECT pg_walfile_name(pg_current_wal_lsn()) FROM txid_current()");
+        server.sql("SELECT pg_switch_wal()");
+
+        server.await(
+                "the segment",
+                seen -> {
+                    time.advance(Duration.ofMinutes(1));
+                    checks(instance).update(seen);
+                    return segment.equals(checks(instance).observations(false).lastArchivedWal());
+                });
         instance.sql.close();
     }
 
@@ -402,7 +455,7 @@ class ServerReadBackTest extends ServerFixture {
         server.sql("ALTER FUNCTION pg_size_bytes RENAME TO hidden");
         ServerParts instance = server.site();
         assertThat(await(server, instance, "check_failed")).contains("slot_retains_wal");
-        assertThat(readBack(instance).observations(false).checked())
+        assertThat(checks(instance).observations(false).checked())
                 .contains("archiving_failed")
                 .doesNotContain("slot_retains_wal");
         instance.sql.close();
@@ -426,9 +479,8 @@ class ServerReadBackTest extends ServerFixture {
                 "read-only for " + List.of(scopes),
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
-                    readBack(instance).update(seen);
-                    return List.of(scopes)
-                            .equals(readBack(instance).observations(false).readOnly());
+                    checks(instance).update(seen);
+                    return List.of(scopes).equals(checks(instance).observations(false).readOnly());
                 });
     }
 
@@ -490,7 +542,7 @@ class ServerReadBackTest extends ServerFixture {
 
         awaitReadOnly(server, instance, "the server");
         time.advance(Duration.ofMinutes(1));
-        assertThat(readBack(instance).problems()).isEmpty();
+        assertThat(checks(instance).findings()).isEmpty();
         instance.sql.close();
     }
 
@@ -522,7 +574,7 @@ class ServerReadBackTest extends ServerFixture {
                     """);
             assertThat(await(server, instance, "locale_missing")).contains("xx_used");
             Sql.execute(shop, "DROP TABLE public.orders");
-            readBack(instance).reloaded();
+            checks(instance).reloaded();
             await(server, instance);
         }
 
@@ -538,7 +590,7 @@ class ServerReadBackTest extends ServerFixture {
     }
 
     @Test
-    void writesCauseNoLoginsAndARefusalIsRepeatedOnlyAfterAReload() throws Exception {
+    void eachDatabaseGetsOneLoginAfterAStartOrAReload() throws Exception {
         TestServer server = server("one");
         server.bootstrap();
         ServerParts instance = server.site();
@@ -552,24 +604,26 @@ class ServerReadBackTest extends ServerFixture {
         server.sql("SELECT pg_reload_conf()");
         TestServer.awaitTrue(
                 "the files are loaded", () -> server.sql("SHOW log_connections").equals("on"));
-        Job job = new Background(time).job("locales");
-        LocaleWatch watch = new LocaleWatch(job, instance.logins);
+        LocaleCheck check = new LocaleCheck();
 
         for (int minutes = 0; minutes < 120; minutes += 2) {
             var _ = instance.sql.one("SELECT txid_current()");
-            watch.update(instance.sql);
-            assertThat(job.awaitIdle(server.soon())).isTrue();
+            check.run(checked(instance, 0));
             time.advance(Duration.ofMinutes(2));
         }
-        assertThat(logLines(server, "database=shop")).isBetween(2L, 6L);
+        assertThat(logLines(server, "database=shop")).isEqualTo(1);
         long refusals = logLines(server, "database \"closed\"");
         assertThat(refusals).as("one login, with and without TLS").isBetween(1L, 2L);
 
-        watch.reloaded();
-        watch.update(instance.sql);
-        assertThat(job.awaitIdle(server.soon())).isTrue();
+        check.run(checked(instance, 1));
+        assertThat(logLines(server, "database=shop")).isEqualTo(2);
         assertThat(logLines(server, "database \"closed\"")).isEqualTo(2 * refusals);
         instance.sql.close();
+    }
+
+    private CheckedServer checked(ServerParts of, int reloads) {
+        return new CheckedServer(
+                of.settings, of.files, of.logins, of.sql, 0, true, false, reloads, time.wall());
     }
 
     private static long logLines(TestServer server, String text) throws IOException {
@@ -603,10 +657,11 @@ class ServerReadBackTest extends ServerFixture {
                     CREATE COLLATION public.german (provider = icu, locale = 'de', version = '3.4');
                     CREATE TABLE public.orders (name text COLLATE public.german)\
                     """);
+            checks(instance).reloaded();
             assertThat(await(server, instance, "collation_version_differs"))
                     .contains("a collation", "version 3.4 of the locale de");
             Sql.execute(shop, "ALTER COLLATION public.german REFRESH VERSION");
-            readBack(instance).reloaded();
+            checks(instance).reloaded();
             await(server, instance);
         }
         instance.sql.close();

@@ -1,0 +1,71 @@
+package io.tamada.node.rehearsal;
+
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.time.Deadline;
+import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.sql.Sql;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps this member from sending a password again once a server has refused it, because repeated
+/// refusals lock an account under LDAP or a password policy. All members have the same roles, so
+/// one refusal stands for all of them, until the password or the refusing member changes.
+///
+/// One instance guards one role. It lets one login run at a time.
+final class RefusedPassword {
+
+    /// The change that has caused a refusal can take this long to show in the other member's
+    /// status, and must not be taken for its correction at once.
+    private static final Duration QUIET = Duration.ofSeconds(45);
+
+    interface Login {
+        @Nullable String run() throws SQLException;
+    }
+
+    private record Refusal(
+            MemberName by, Object configuration, SQLException error, Deadline quiet) {}
+
+    private final TimeSource time;
+    private @Nullable Refusal refusal;
+    private boolean changed;
+    private int ended;
+
+    RefusedPassword(TimeSource time) {
+        this.time = time;
+    }
+
+    /// Logs in, or throws the earlier refusal.
+    ///
+    /// @param configuration differs once this member has been reloaded or has another password
+    synchronized @Nullable String logIn(MemberName member, Object configuration, Login login)
+            throws SQLException {
+        if (refusal != null && refusal.configuration().equals(configuration)) {
+            throw refusal.error();
+        }
+        refusal = null;
+        try {
+            return login.run();
+        } catch (SQLException e) {
+            if (Sql.isPasswordRefused(e)) {
+                refusal = new Refusal(member, configuration, e, Deadline.after(time, QUIET));
+                changed = false;
+            }
+            throw e;
+        }
+    }
+
+    /// Notes that a member has other roles, access rules or another address, or has stopped.
+    synchronized void changed(MemberName member) {
+        changed |= refusal != null && refusal.by().equals(member);
+    }
+
+    /// Returns a number that grows whenever the logins are worth another attempt.
+    synchronized int generation() {
+        if (refusal != null && changed && refusal.quiet().hasPassed()) {
+            refusal = null;
+            ended++;
+        }
+        return ended;
+    }
+}

@@ -1,0 +1,132 @@
+package io.tamada.pg.health;
+
+import io.tamada.dcs.peer.MemberObservations;
+import io.tamada.ha.model.Finding;
+import io.tamada.pg.os.Command;
+import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the [Locales] of the data. That takes a login to every database, so each is examined once
+/// after a start or a reload of the server.
+final class LocaleCheck implements ServerCheck {
+
+    private static final System.Logger LOG = System.getLogger(LocaleCheck.class.getName());
+
+    /// How long a server that could not admit a login is left alone.
+    private static final Duration RETRY = Duration.ofMinutes(5);
+
+    /// The key of what concerns all databases. No database has this name.
+    private static final String CLUSTER = "";
+
+    /// Changes with the databases' locales.
+    private static final String STATE =
+            """
+            SELECT string_agg(DISTINCT concat_ws(' ',
+              datcollate, datctype, j->>'datlocale', j->>'daticulocale', j->>'datcollversion'), ',') FROM pg_database d, to_jsonb(d) j\
+            """;
+
+    private static final String DATABASES =
+            "SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate AND datconnlimit <> -2 ORDER BY 1";
+
+    /// What cannot be checked keeps its last result.
+    private final Map<String, Locales> found = new TreeMap<>();
+
+    /// The databases that have had their login since the last reload, also if it was refused.
+    private final Set<String> visited = new HashSet<>();
+
+    private int reloads;
+    private String state = "";
+    private Instant retry = Instant.MAX;
+    private volatile @Nullable String libc;
+
+    @Override
+    public String id() {
+        return "locales";
+    }
+
+    @Override
+    public boolean isSlow() {
+        return true;
+    }
+
+    @Override
+    public List<Finding> run(CheckedServer server) throws SQLException, InterruptedException {
+        String now = String.valueOf(server.sql().one(STATE));
+        if (reloads != server.reloads()) {
+            reloads = server.reloads();
+            visited.clear();
+            state = "";
+        }
+        if (!now.equals(state) || server.now().isAfter(retry)) {
+            List<String> databases =
+                    server.sql().call(session -> ServerCondition.sentences(session, DATABASES));
+            state = now;
+            found.keySet().removeIf(name -> !name.equals(CLUSTER) && !databases.contains(name));
+            retry =
+                    visit(server.logins().local(), databases)
+                            ? Instant.MAX
+                            : server.now().plus(RETRY);
+            libc = found.values().stream().anyMatch(Locales::unversioned) ? libcVersion() : null;
+        }
+        return found.values().stream()
+                .flatMap(locales -> locales.findings().stream())
+                .distinct()
+                .toList();
+    }
+
+    /// @return false if the server was too busy, so that another attempt is needed
+    private boolean visit(Sql.Target local, List<String> databases) {
+        try (Connection session = Sql.open(local)) {
+            found.put(CLUSTER, Locales.ofDatabases(session));
+            visited.add(local.database());
+            found.put(local.database(), Locales.ofCollations(session));
+        } catch (SQLException e) {
+            // Other alarms report a server that admits nobody.
+            return !isBusy(e);
+        }
+        for (String database : databases) {
+            if (visited.contains(database)) {
+                continue;
+            }
+            try (Connection session = Sql.open(local.into(database))) {
+                found.put(database, Locales.ofCollations(session));
+            } catch (SQLException e) {
+                // A login that waits for a lock keeps its connection slot, so no other follows it.
+                if (isBusy(e)) {
+                    return false;
+                }
+            }
+            visited.add(database);
+        }
+        return true;
+    }
+
+    private static boolean isBusy(SQLException e) {
+        LOG.log(System.Logger.Level.DEBUG, "Could not check the locales: {0}", Sql.problem(e));
+        return Sql.isUnanswered(e) || Sql.isStarting(e) || Sql.isFull(e);
+    }
+
+    private static @Nullable String libcVersion() throws InterruptedException {
+        CommandResult result =
+                new CommandRunner().run(Command.of("getconf", "GNU_LIBC_VERSION"), Binaries.QUICK);
+        return result.succeeded() ? result.out().strip() : null;
+    }
+
+    /// The members must compare the version of the C library if PostgreSQL has recorded none.
+    @Override
+    public void addTo(MemberObservations.Builder observations) {
+        observations.libcVersion(libc);
+    }
+}
