@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// @param role the role to publish
 /// @param systemId null if unknown
 /// @param leaseEdgeNanos when this member's leadership expires; null if it is not the leader
+/// @param leaderRenewedNanos when another leader was last seen to renew its lease; null if that is
+///   unknown
 /// @param failsafeActive whether the DCS is unreachable and this member is a primary that runs by
 ///   failsafe consent, or a standby that gave consent
 /// @param watchdogFailed whether the member cannot be promoted; members of all versions understand
@@ -72,6 +74,7 @@ public record HaStatus(
         PendingRestart pendingRestart,
         @Nullable ScheduledRestart scheduledRestart,
         @Nullable Long leaseEdgeNanos,
+        @Nullable Long leaderRenewedNanos,
         boolean failsafeActive,
         boolean watchdogFailed,
         @Nullable String alarm,
@@ -115,6 +118,7 @@ public record HaStatus(
                 .pendingRestart(pendingRestart)
                 .scheduledRestart(scheduledRestart)
                 .leaseEdgeNanos(leaseEdgeNanos)
+                .leaderRenewedNanos(leaderRenewedNanos)
                 .failsafeActive(failsafeActive)
                 .watchdogFailed(watchdogFailed)
                 .alarm(alarm)

@@ -37,6 +37,7 @@ public final class HaStatusBuilder {
     private PendingRestart pendingRestart = PendingRestart.NONE;
     private @Nullable ScheduledRestart scheduledRestart;
     private @Nullable Long leaseEdgeNanos;
+    private @Nullable Long leaderRenewedNanos;
     private boolean failsafeActive;
     private boolean watchdogFailed;
     private @Nullable String alarm;
@@ -117,6 +118,11 @@ public final class HaStatusBuilder {
 
     public HaStatusBuilder leaseEdgeNanos(@Nullable Long value) {
         leaseEdgeNanos = value;
+        return this;
+    }
+
+    public HaStatusBuilder leaderRenewedNanos(@Nullable Long value) {
+        leaderRenewedNanos = value;
         return this;
     }
 
@@ -212,6 +218,7 @@ public final class HaStatusBuilder {
                 pendingRestart,
                 scheduledRestart,
                 leaseEdgeNanos,
+                leaderRenewedNanos,
                 failsafeActive,
                 watchdogFailed,
                 alarm,

@@ -3,6 +3,7 @@ package io.tamada.dcs.health;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.journal.OwnTerm;
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.Lsn;
@@ -15,6 +16,7 @@ import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.model.internal.Values;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +41,9 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// The field that is present while the member's requests to the DCS fail.
     public static final String DCS_FAILS = "dcs_unreachable";
+
+    /// The field with the milliseconds since a standby has seen the leader renew its lease.
+    public static final String LEASE_AGE = "leader_lease_age_ms";
 
     /// The field with the evidence for the verdict.
     public static final String OBSERVED = "observed";
@@ -148,6 +153,27 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                         Objects.toString(document.get("postmaster_start_time"), "")
                                 .replace(' ', 'T'))
                 .orElse(null);
+    }
+
+    /// Returns how long ago this standby last saw the leader renew its lease; null if unknown.
+    public @Nullable Duration leaderLeaseAge() {
+        return own().get(LEASE_AGE) instanceof Number age
+                ? Duration.ofMillis(age.longValue())
+                : null;
+    }
+
+    /// Returns what the member's journal says about its latest term as the leader.
+    public Map<?, ?> term() {
+        return own().get(OwnTerm.FIELD) instanceof Map<?, ?> term ? term : Map.of();
+    }
+
+    /// Whether PostgreSQL was started or promoted within this time, by the member's own clock.
+    public boolean hasStartedWithin(Duration time) {
+        long now = number(document.get("dcs_last_seen"));
+        Instant promoted = Timestamps.parse(String.valueOf(term().get(OwnTerm.SINCE))).orElse(null);
+        return now > 0
+                && Stream.of(postmasterStart(), promoted)
+                        .anyMatch(at -> at != null && now - at.getEpochSecond() < time.toSeconds());
     }
 
     /// Returns the current WAL position of a primary, or the received position of a standby.

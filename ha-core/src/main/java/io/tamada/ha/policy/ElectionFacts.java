@@ -7,6 +7,10 @@ public final class ElectionFacts {
     /// The key for the name of the former leader. It is absent if that is unknown.
     public static final String FORMER_LEADER = "former_leader";
 
+    /// The key for the time at which the former leader was last seen to renew its lease, in ISO
+    /// 8601. It is absent unless that leader had stopped renewing.
+    public static final String FORMER_SEEN = "former_leader_seen";
+
     /// The key for one of the values below. It is absent if the end was not planned.
     public static final String CAUSE = "cause";
 

@@ -18,6 +18,7 @@ import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.questions.election.Obstacles;
 import io.tamada.ha.policy.questions.standby.ReadFitness;
+import io.tamada.ha.policy.state.Heartbeat;
 import io.tamada.ha.port.PostgresTask;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -130,6 +131,7 @@ final class StatusSnapshots {
         reported.addAll(context.store().problems());
         reported.addAll(context.problems().get());
         List<Alarm> current = alarms.of(seen, step, postgres, reported);
+        Heartbeat heartbeat = memory.cluster().heartbeat();
         return HaStatus.builder(context.scope(), seen.me(), seen.settings())
                 .tags(tags)
                 .view(observer.lastView())
@@ -143,6 +145,7 @@ final class StatusSnapshots {
                 .pendingRestart(server == null ? PendingRestart.NONE : server.pendingRestart())
                 .scheduledRestart(memory.requests().scheduledRestart())
                 .leaseEdgeNanos(expiryNanos(step))
+                .leaderRenewedNanos(heartbeat == null ? null : heartbeat.firstSeenNanos())
                 .failsafeActive(
                         memory.lease().consentUntilNanos() != 0
                                 || (seen.view() == null && seen.bindingPromise() != null))

@@ -2,6 +2,8 @@ package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.journal.JournalRecord;
+import io.tamada.dcs.journal.OwnTerm;
 import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.dcs.peer.RecordDocument;
 import io.tamada.ha.HaNode;
@@ -10,6 +12,7 @@ import io.tamada.ha.JournalEntry;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Metric;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.format.ClusterJson;
@@ -73,6 +76,7 @@ public final class ReadEndpoints {
     private final HealthSurvey survey;
     private final Semaphore waiters = new Semaphore(WAITING_MAX);
     private volatile @Nullable Rendered rendered;
+    private volatile @Nullable Term term;
     private volatile @Nullable Metrics metrics;
     private volatile @Nullable ServerTls tls;
 
@@ -90,11 +94,31 @@ public final class ReadEndpoints {
     }
 
     private Map<String, @Nullable Object> document(HaStatus status, long now) {
-        var document = StatusJson.of(status, program, now, node.isFenced(), absent.in(status));
+        var document =
+                StatusJson.of(
+                        status, program, now, node.isFenced(), absent.in(status), term(status));
         if (node.site() != null) {
             document.put("site", node.site());
         }
         return document;
+    }
+
+    /// The cached description of the member's latest term, which changes only with a decision.
+    private record Term(String rule, int timeline, Map<String, Object> document) {}
+
+    private Map<String, Object> term(HaStatus status) {
+        Term known = term;
+        int timeline = status.lineage().timeline();
+        if (known == null || !known.rule().equals(status.rule()) || known.timeline() != timeline) {
+            MemberName name = status.member().name();
+            List<JournalRecord> journal =
+                    node.journal(JOURNAL_MAX).stream()
+                            .map(entry -> JournalRecord.of(name.value(), entry))
+                            .toList();
+            known = new Term(status.rule(), timeline, OwnTerm.document(name, journal));
+            term = known;
+        }
+        return known.document();
     }
 
     /// The cached status document of one snapshot. Load balancers request it many times per

@@ -2,6 +2,7 @@ package io.tamada.rest.format;
 
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.journal.OwnTerm;
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.dcs.peer.UpgradeIdentifiers;
 import io.tamada.ha.HaStatus;
@@ -15,6 +16,7 @@ import io.tamada.ha.model.WalSender;
 import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.internal.ProductVersion;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,13 +34,18 @@ public final class StatusJson {
 
     /// Returns the document as a tree, with keys in their published order.
     static Map<String, @Nullable Object> of(HaStatus status, HostProgram program, long now) {
-        return of(status, program, now, true, List.of());
+        return of(status, program, now, true, List.of(), Map.of());
     }
 
     /// @param absent the members that have left and still have slots
-
+    /// @param term see [OwnTerm]
     public static Map<String, @Nullable Object> of(
-            HaStatus status, HostProgram program, long now, boolean fenced, List<String> absent) {
+            HaStatus status,
+            HostProgram program,
+            long now,
+            boolean fenced,
+            List<String> absent,
+            Map<String, Object> term) {
         Map<String, @Nullable Object> doc = new LinkedHashMap<>();
         doc.put("state", StatusFacts.state(status));
         switch (status.postgres()) {
@@ -85,6 +92,15 @@ public final class StatusJson {
                         && status.postgres() instanceof LocalPostgres.Primary
                         && !status.settings().paused());
         flag(own, MemberReport.DCS_FAILS, !status.storeReachable());
+        Long renewed = status.leaderRenewedNanos();
+        if (renewed != null && status.storeReachable()) {
+            own.put(
+                    MemberReport.LEASE_AGE,
+                    Duration.ofNanos(Math.max(0, status.viewAtNanos() - renewed)).toMillis());
+        }
+        if (!term.isEmpty()) {
+            own.put(OwnTerm.FIELD, term);
+        }
         if (!absent.isEmpty()) {
             own.put(MemberReport.ABSENT, absent);
         }

@@ -29,7 +29,12 @@ final class Verdicts {
             if (node != null) {
                 Object document =
                         StatusJson.of(
-                                node.status(), () -> {}, host.clock().nanos(), true, List.of());
+                                node.status(),
+                                () -> {},
+                                host.clock().nanos(),
+                                true,
+                                List.of(),
+                                Map.of());
                 reports.put(host.member(), MemberReport.parse(Json.compact(document)));
             }
         }

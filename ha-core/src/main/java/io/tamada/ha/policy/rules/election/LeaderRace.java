@@ -431,6 +431,15 @@ record LeaderRace(
         if (former != null) {
             d.fact(ElectionFacts.FORMER_LEADER, former.value());
         }
+        Heartbeat last = d.memory.cluster.heartbeat();
+        if (last != null
+                && last.holder().equals(former)
+                && last.vanishedNanos() != null
+                && last.vanishedNanos() - last.firstSeenNanos() > last.ttl().toNanos() / 2) {
+            d.fact(
+                    ElectionFacts.FORMER_SEEN,
+                    d.seen.wall().minusNanos(d.seen.now() - last.firstSeenNanos()).toString());
+        }
     }
 
     private Decision notBest(String reason) {
