@@ -90,6 +90,7 @@
     <google-java-format.version>2.0.0</google-java-format.version>
     <gson.version>2.15.0</gson.version>
     <hikari.version>7.1.0</hikari.version>
+    <immutables.version>2.12.3</immutables.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jetbrains-annotations.version>26.1.0</jetbrains-annotations.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -107,6 +108,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <snappy.version>1.1.10.13</snappy.version>
+    <spotbugs.version>4.10.5</spotbugs.version>
     <spring.version>7.1.1</spring.version>
     <swagger-annotations.version>1.6.17</swagger-annotations.version>
   </properties>
@@ -273,7 +275,7 @@
       </dependency>
       <dependency>
         <groupId>org.apache.curator</groupId>
-        <artifactId>curator-framework</artifactId>
+        <artifactId>curator-recipes</artifactId>
         <version>${curator.version}</version>
         <exclusions>
           <exclusion>
@@ -324,6 +326,22 @@
         <groupId>org.checkerframework</groupId>
         <artifactId>checker-qual</artifactId>
         <version>${checker-qual.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.spotbugs</groupId>
+        <artifactId>spotbugs-annotations</artifactId>
+        <version>${spotbugs.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.code.findbugs</groupId>
+            <artifactId>jsr305</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.immutables</groupId>
+        <artifactId>value-annotations</artifactId>
+        <version>${immutables.version}</version>
       </dependency>
 
       <!-- Later versions than the client libraries ask for, in what Tamada ships; LinkageTest checks that they fit. They are not in

@@ -27,6 +27,12 @@
       <groupId>org.kiwiproject</groupId>
       <artifactId>consul-client</artifactId>
     </dependency>
+    <!-- The compiler needs the annotations that the client's classes use. -->
+    <dependency>
+      <groupId>org.immutables</groupId>
+      <artifactId>value-annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>io.tamada</groupId>
       <artifactId>tamada-testkit</artifactId>
@@ -41,15 +47,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.children="append">
-            <!-- The client's models carry annotations of a code generator that is not on the class path. -->
-            <arg>-Xlint:-classfile</arg>
-          </compilerArgs>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
       </plugin>

@@ -1,10 +1,14 @@
 package io.tamada.dcs;
 
+import io.tamada.ha.dcs.ClusterId;
 import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.model.MemberName;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,10 @@ public final class KeyPaths {
 
     /// The leader position key of Patroni before 2.1.0. It is read when `status` is missing.
     public static final String LEGACY_OPTIME = "optime/leader";
+
+    private static final Pattern CLUSTER_KEY =
+            Pattern.compile(
+                    "(?<scope>.+?)(/(?<group>0|[1-9][0-9]{0,8}))?/(members/[^/]+|initialize)");
 
     private final String base;
 
@@ -37,11 +45,43 @@ public final class KeyPaths {
         if (scope.replace('/', ' ').isBlank()) {
             throw new IllegalArgumentException("scope: must not be blank");
         }
-        String joined = namespace + "/" + scope + (group == null ? "" : "/" + group);
         return new KeyPaths(
-                Arrays.stream(joined.split("/"))
-                        .filter(part -> !part.isEmpty())
-                        .collect(Collectors.joining("/", "/", "")));
+                normalized(namespace + "/" + scope + (group == null ? "" : "/" + group)));
+    }
+
+    /// Returns the paths of one cluster, as [#of(String, String, Integer)] does.
+    public static KeyPaths of(String namespace, ClusterId cluster) {
+        return of(namespace, cluster.scope(), cluster.group());
+    }
+
+    private static String normalized(String path) {
+        return Arrays.stream(path.split("/"))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("/", "/", ""));
+    }
+
+    /// Returns the prefix of the keys of all clusters in a namespace: `/service/`.
+    public static String prefixOf(String namespace) {
+        String path = normalized(namespace);
+        return path.endsWith("/") ? path : path + "/";
+    }
+
+    /// Returns the cluster that an `initialize` key or a member key belongs to. A number after the
+    /// cluster's name is taken for a Citus group.
+    ///
+    /// @param path an absolute path
+    /// @return empty for any other key, and outside the namespace
+    public static Optional<ClusterId> clusterOf(String namespace, String path) {
+        String prefix = prefixOf(namespace);
+        Matcher key = CLUSTER_KEY.matcher(path);
+        if (!path.startsWith(prefix) || !key.region(prefix.length(), path.length()).matches()) {
+            return Optional.empty();
+        }
+        String group = key.group("group");
+        return Optional.of(
+                        new ClusterId(
+                                key.group("scope"), group == null ? null : Integer.valueOf(group)))
+                .filter(cluster -> !cluster.scope().replace('/', ' ').isBlank());
     }
 
     /// The base path, with a leading and without a trailing slash: `/service/demo`.

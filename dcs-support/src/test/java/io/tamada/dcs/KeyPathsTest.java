@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.tamada.dcs.internal.OwnName;
+import io.tamada.ha.dcs.ClusterId;
 import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.model.MemberName;
@@ -101,5 +102,21 @@ class KeyPathsTest {
     })
     void every_key_gives_a_hint(String key, Hint hint) {
         assertThat(KeyPaths.hint(key)).isEqualTo(hint);
+    }
+
+    @Test
+    void onlyTheInitializeKeyAndMemberKeysShowACluster() {
+        assertThat(KeyPaths.clusterOf("service/", "/service/demo/initialize"))
+                .contains(new ClusterId("demo", null));
+        assertThat(KeyPaths.clusterOf("/service", "/service/demo/members/initialize"))
+                .contains(new ClusterId("demo", null));
+        assertThat(KeyPaths.clusterOf("/service", "/service/demo/3/members/a"))
+                .contains(new ClusterId("demo", 3));
+        assertThat(KeyPaths.clusterOf("/", "/team/demo/initialize"))
+                .contains(new ClusterId("team/demo", null));
+        assertThat(KeyPaths.clusterOf("/service", "/service/7/initialize"))
+                .contains(new ClusterId("7", null));
+        assertThat(KeyPaths.clusterOf("/service", "/service/web/config")).isEmpty();
+        assertThat(KeyPaths.clusterOf("/service", "/service2/demo/initialize")).isEmpty();
     }
 }

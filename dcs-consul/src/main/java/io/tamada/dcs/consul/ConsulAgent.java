@@ -70,6 +70,13 @@ final class ConsulAgent implements AutoCloseable {
                 by);
     }
 
+    /// The names of all keys below this prefix, or nothing with status 404.
+    Answer<List<String>> keys(String prefix, ConsistencyMode mode, Deadline by)
+            throws InterruptedException {
+        QueryOptions options = query().consistencyMode(mode).build();
+        return idempotent(Call.of(consul -> consul.keyValueClient().getKeys(prefix, options)), by);
+    }
+
     /// Makes one blocking query, which returns after a change beyond `index` or after `wait`.
     Answer<ConsulResponse<List<Value>>> awaitTree(
             String prefix, long index, Duration wait, Deadline by) throws InterruptedException {

@@ -2,6 +2,7 @@ package io.tamada.dcs.consul;
 
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueDcs;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.StoreSetting;
@@ -57,6 +58,12 @@ public final class ConsulProvider implements DcsProvider {
                 ttl);
     }
 
+    @Override
+    public DcsConnection connect(DcsConnection.Context context) {
+        ConsulSettings settings = ConsulSettings.of(context.settings());
+        return new ConsulConnection(new ConsulAgent(settings), settings, context);
+    }
+
     static ConsulStore store(
             ConfigDocument section,
             KeyPaths paths,
@@ -76,6 +83,6 @@ public final class ConsulProvider implements DcsProvider {
                                 settings.token(),
                                 time);
         String name = scope + "-" + (member == null ? "tool" : member.value());
-        return new ConsulStore(paths, settings, agent, name, registration, time);
+        return new ConsulStore(paths, settings, agent, name, registration, time, agent::close);
     }
 }

@@ -43,6 +43,7 @@ final class ConsulStore implements KeyValueStore {
 
     private final Keys keys;
     private final ConsulAgent agent;
+    private final Runnable release;
     private final ConsulSessions sessions;
     private final ConsulWatch watch;
     private final @Nullable ServiceRegistration service;
@@ -53,13 +54,16 @@ final class ConsulStore implements KeyValueStore {
 
     /// @param sessionName the display name of this client's sessions
     /// @param service null for a tool
+    /// @param release called by [#close], to close a connection that no other client shares
     ConsulStore(
             KeyPaths paths,
             ConsulSettings settings,
             ConsulAgent agent,
             String sessionName,
             @Nullable ServiceRegistration service,
-            TimeSource time) {
+            TimeSource time,
+            Runnable release) {
+        this.release = release;
         this.keys = new Keys(paths);
         this.agent = agent;
         this.sessions = new ConsulSessions(agent, keys, sessionName, settings.checks());
@@ -341,7 +345,7 @@ final class ConsulStore implements KeyValueStore {
                 service.close();
             }
             watch.close();
-            agent.close();
+            release.run();
         }
     }
 }

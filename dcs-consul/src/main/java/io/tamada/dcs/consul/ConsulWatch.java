@@ -58,7 +58,7 @@ final class ConsulWatch implements AutoCloseable {
     synchronized Subscription add(WakeUps wakeUps) {
         Subscription own = subscribers.add(wakeUps);
         if (watching == null && !closed) {
-            watching = PlatformThreads.start("consul-watch", this::watch);
+            watching = PlatformThreads.start("consul-watch " + keys.paths(), this::watch);
         }
         return () -> remove(own);
     }

@@ -2,15 +2,18 @@ package io.tamada.dcs.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dcs.Json;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore.Range;
 import io.tamada.dcs.KeyValueStore.Session;
 import io.tamada.dcs.KeyValueStore.SessionResult;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.Certificates;
+import io.tamada.testkit.internal.Connections;
 import io.tamada.testkit.internal.ConsulServer;
 import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.FreePorts;
@@ -19,6 +22,9 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,6 +141,49 @@ class ConsulAccessTest {
                     .contains("dcs_access_denied");
             stranger.reload(ConfigDocument.of(with(server, Map.of("token", master))));
             works(stranger);
+        }
+
+        administer(
+                server,
+                master,
+                "policy",
+                Map.of(
+                        "Name",
+                        "one",
+                        "Rules",
+                        "key_prefix \"service/access/\" { policy = \"read\" }"));
+        Object limited =
+                administer(
+                                server,
+                                master,
+                                "token",
+                                Map.of("Policies", List.of(Map.of("Name", "one"))))
+                        .get("SecretID");
+        Map<String, @Nullable Object> oneCluster =
+                with(server, Map.of("token", String.valueOf(limited)));
+        assertThat(store(oneCluster).range(soon())).isInstanceOf(Range.Seen.class);
+        assertThat(Connections.list(new ConsulProvider(), oneCluster))
+                .isInstanceOf(DcsConnection.Listing.Denied.class);
+    }
+
+    private static Map<String, @Nullable Object> administer(
+            ConsulServer server, String token, String path, Map<String, Object> body)
+            throws Exception {
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            HttpResponse<String> response =
+                    http.send(
+                            HttpRequest.newBuilder(
+                                            URI.create(
+                                                    "http://127.0.0.1:"
+                                                            + server.port()
+                                                            + "/v1/acl/"
+                                                            + path))
+                                    .header("X-Consul-Token", token)
+                                    .PUT(HttpRequest.BodyPublishers.ofString(Json.compact(body)))
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString());
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+            return Json.parseObject(response.body());
         }
     }
 

@@ -3,12 +3,15 @@ package io.tamada.dcs.consul;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueDcs;
 import io.tamada.ha.dcs.DcsCapabilities;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.MemberName;
 import io.tamada.testkit.DcsServerContract;
+import io.tamada.testkit.internal.Connections;
 import io.tamada.testkit.internal.ConsulServer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
@@ -42,5 +45,11 @@ class ConsulContractTest extends DcsServerContract {
     protected DistributedConfigStore open(
             int port, KeyPaths paths, @Nullable MemberName member, Duration ttl) {
         return new KeyValueDcs(Stores.open(Stores.section(port), paths, null), member, ttl);
+    }
+
+    @Override
+    protected Optional<DcsConnection> connect(int port, String namespace) {
+        return Optional.of(
+                new ConsulProvider().connect(Connections.context(Stores.section(port), namespace)));
     }
 }

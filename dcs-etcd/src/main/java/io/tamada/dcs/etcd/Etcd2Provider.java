@@ -1,6 +1,7 @@
 package io.tamada.dcs.etcd;
 
 import io.tamada.dcs.KeyPaths;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DistributedConfigStore;
 
 /// The DCS provider for the etcd v2 API, configured by the `etcd` section. It requires etcd 3.5 or
@@ -21,5 +22,12 @@ public final class Etcd2Provider extends EtcdProvider {
                 paths,
                 context.member(),
                 context.timings().ttl());
+    }
+
+    @Override
+    public DcsConnection connect(DcsConnection.Context context) {
+        return new Etcd2Connection(
+                new Etcd2Http(EtcdSettings.of(SECTION, context.settings()), context.time()),
+                context);
     }
 }

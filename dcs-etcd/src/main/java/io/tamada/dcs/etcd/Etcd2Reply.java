@@ -32,6 +32,19 @@ sealed interface Etcd2Reply {
             return status >= 500 || status == 429;
         }
 
+        /// True if the server rejects the credentials, or their permissions do not suffice.
+        boolean isDenial() {
+            return status == 401 || status == 403;
+        }
+
+        /// The entries of the directory in the response; null if it has none.
+        @Nullable List<Node> children() {
+            if (!isOk() || !(tree.get("node") instanceof Map<?, ?> directory)) {
+                return null;
+            }
+            return Node.childrenOf(directory);
+        }
+
         /// True if the server does not know the v2 API.
         boolean lacksApi() {
             return status == 404 && tree.isEmpty();
@@ -101,8 +114,18 @@ sealed interface Etcd2Reply {
             if (!(tree instanceof Map<?, ?> map) || !(map.get("key") instanceof String path)) {
                 return null;
             }
+            return new Node(
+                    path,
+                    map.get("value") instanceof String value ? value : null,
+                    map.get("modifiedIndex") instanceof Long index ? index : 0,
+                    map.get("createdIndex") instanceof Long index ? index : 0,
+                    map.containsKey("expiration"),
+                    childrenOf(map));
+        }
+
+        private static List<Node> childrenOf(Map<?, ?> directory) {
             List<Node> children = new ArrayList<>();
-            if (map.get("nodes") instanceof List<?> nodes) {
+            if (directory.get("nodes") instanceof List<?> nodes) {
                 for (Object one : nodes) {
                     Node child = of(one);
                     if (child != null) {
@@ -110,13 +133,7 @@ sealed interface Etcd2Reply {
                     }
                 }
             }
-            return new Node(
-                    path,
-                    map.get("value") instanceof String value ? value : null,
-                    map.get("modifiedIndex") instanceof Long index ? index : 0,
-                    map.get("createdIndex") instanceof Long index ? index : 0,
-                    map.containsKey("expiration"),
-                    children);
+            return children;
         }
     }
 }

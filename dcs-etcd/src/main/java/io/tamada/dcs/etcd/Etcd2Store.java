@@ -62,6 +62,7 @@ final class Etcd2Store implements DistributedConfigStore {
             Map.of("recursive", "true", "quorum", "true");
 
     private final Etcd2Http http;
+    private final Runnable release;
     private final Etcd2Watch watch;
     private final KeyPaths paths;
     private final OwnName self;
@@ -81,6 +82,17 @@ final class Etcd2Store implements DistributedConfigStore {
 
     /// @param member the local member; null for a tool
     Etcd2Store(Etcd2Http http, KeyPaths paths, @Nullable MemberName member, Duration ttl) {
+        this(http, paths, member, ttl, http::close);
+    }
+
+    /// @param release called by [#close], to close a connection that no other client shares
+    Etcd2Store(
+            Etcd2Http http,
+            KeyPaths paths,
+            @Nullable MemberName member,
+            Duration ttl,
+            Runnable release) {
+        this.release = release;
         this.http = http;
         this.paths = paths;
         this.self = new OwnName(member);
@@ -113,10 +125,7 @@ final class Etcd2Store implements DistributedConfigStore {
 
     private Range range(Deadline by) throws InterruptedException {
         Etcd2Reply reply = http.list(paths, EVERYTHING, by);
-        denial.record(
-                reply instanceof Answered a && (a.status() == 401 || a.status() == 403)
-                        ? a.problem()
-                        : null);
+        denial.record(reply instanceof Answered a && a.isDenial() ? a.problem() : null);
         return switch (reply) {
             case Etcd2Reply.NoResponse(String problem, _) -> new Range.Unknown(problem);
             case Answered answered when answered.error() == Etcd2Reply.NO_SUCH_KEY ->
@@ -467,6 +476,6 @@ final class Etcd2Store implements DistributedConfigStore {
     @Override
     public void close() {
         watch.close();
-        http.close();
+        release.run();
     }
 }

@@ -37,7 +37,7 @@ final class Etcd2Watch implements AutoCloseable {
     synchronized Subscription add(WakeUps wakeUps) {
         Subscription own = subscribers.add(wakeUps);
         if (thread == null && !closed) {
-            thread = PlatformThreads.start("etcd-watch", this::run);
+            thread = PlatformThreads.start("etcd-watch " + paths, this::run);
         }
         return own;
     }
@@ -46,7 +46,7 @@ final class Etcd2Watch implements AutoCloseable {
         boolean connected = true;
         long next = 0;
         try {
-            while (!http.isClosed()) {
+            while (!http.isClosed() && !Thread.currentThread().isInterrupted()) {
                 long after = next == 0 ? present() : follow(next);
                 if (connected != after > 0) {
                     connected = after > 0;

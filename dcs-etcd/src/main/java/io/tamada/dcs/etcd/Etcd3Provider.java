@@ -2,6 +2,7 @@ package io.tamada.dcs.etcd;
 
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueDcs;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DistributedConfigStore;
 
 /// The DCS provider for the etcd v3 gRPC API, configured by the `etcd3` section. It requires etcd
@@ -26,5 +27,12 @@ public final class Etcd3Provider extends EtcdProvider {
                 new Etcd3Store(new Etcd3Wire(settings, context.time()), paths),
                 context.member(),
                 context.timings().ttl());
+    }
+
+    @Override
+    public DcsConnection connect(DcsConnection.Context context) {
+        return new Etcd3Connection(
+                new Etcd3Wire(EtcdSettings.of(SECTION, context.settings()), context.time()),
+                context);
     }
 }

@@ -63,6 +63,7 @@ final class Etcd3Store implements KeyValueStore {
     private static final int KEYS_MAX = 5_000;
 
     private final Etcd3Wire wire;
+    private final Runnable release;
     private final Keys keys;
     private final KeyCache cache = new KeyCache();
     private final Etcd3Watch watch;
@@ -72,6 +73,12 @@ final class Etcd3Store implements KeyValueStore {
     private volatile boolean crowded;
 
     Etcd3Store(Etcd3Wire wire, KeyPaths paths) {
+        this(wire, paths, wire::close);
+    }
+
+    /// @param release called by [#close], to close a connection that no other client shares
+    Etcd3Store(Etcd3Wire wire, KeyPaths paths, Runnable release) {
+        this.release = release;
         this.wire = wire;
         this.keys = new Keys(paths);
         this.watch = new Etcd3Watch(wire, keys, cache);
@@ -436,6 +443,6 @@ final class Etcd3Store implements KeyValueStore {
     @Override
     public void close() {
         watch.close();
-        wire.close();
+        release.run();
     }
 }

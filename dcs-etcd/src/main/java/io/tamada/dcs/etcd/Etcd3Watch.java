@@ -13,7 +13,6 @@ import io.tamada.dcs.etcd.EtcdAuthentication.Signed;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WakeUps.Hint;
-import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,8 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +31,6 @@ final class Etcd3Watch implements AutoCloseable {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PAUSE = Duration.ofMillis(500);
-    private static final Duration ENDS_WITHIN = Duration.ofSeconds(1);
 
     private static final Pattern POSITIONS =
             Pattern.compile("\"(?:xlog_location|receive_lsn|replay_lsn)\": ?\\d+");
@@ -42,9 +39,12 @@ final class Etcd3Watch implements AutoCloseable {
     private final Keys keys;
     private final KeyCache cache;
     private final Subscribers subscribers = new Subscribers();
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile CountDownLatch following = new CountDownLatch(0);
-    private @Nullable Thread thread;
+    private final AtomicBoolean started = new AtomicBoolean();
+    private volatile @Nullable Events current;
+    private volatile boolean closed;
+
+    /// Whether the last stream was established. Only the wire's thread uses it.
+    private boolean followed = true;
 
     Etcd3Watch(Etcd3Wire wire, Keys keys, KeyCache cache) {
         this.wire = wire;
@@ -54,54 +54,76 @@ final class Etcd3Watch implements AutoCloseable {
 
     Subscription add(WakeUps wakeUps) {
         Subscription own = subscribers.add(wakeUps);
-        start();
+        if (started.compareAndSet(false, true)) {
+            wire.schedule(this::connect, Duration.ZERO);
+        }
         return own;
     }
 
-    private synchronized void start() {
-        if (thread == null && closed.getCount() > 0) {
-            thread = PlatformThreads.start("etcd-watch", this::run);
+    private void connect() {
+        Events events = new Events();
+        current = events;
+        if (closed) {
+            return;
         }
-    }
-
-    private void run() {
-        boolean followed = true;
         try {
-            while (!wire.isClosed()) {
-                Signed signed =
-                        wire.stream(Deadline.after(wire.time(), CONNECT_TIMEOUT), this::beginAnew);
-                boolean follows = signed != null && follow(signed);
-                if (follows || followed) {
-                    subscribers.tell(Hint.CONNECTION);
-                }
-                followed = follows;
-                if (closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
-                    return;
-                }
+            Signed signed = wire.stream(Deadline.after(wire.time(), CONNECT_TIMEOUT), events);
+            if (signed == null) {
+                events.end();
+            } else {
+                events.open(signed);
             }
-        } catch (InterruptedException | IllegalStateException _) {
-            // Closed.
+        } catch (InterruptedException _) {
+            // The wire is closed.
+            Thread.currentThread().interrupt();
+        } catch (IllegalStateException _) {
+            events.end();
+        } finally {
+            if (events.hasEnded()) {
+                wire.streamEnded(events);
+            }
         }
     }
 
-    /// Restarts the stream, because its server has been left, or its revisions no longer match
-    /// those of the etcd cluster.
-    void beginAnew() {
-        following.countDown();
+    private void reconnectAfter(Events ended) {
+        cache.closed();
+        if (ended.opened || followed) {
+            subscribers.tell(Hint.CONNECTION);
+        }
+        followed = ended.opened;
+        wire.schedule(this::connect, PAUSE);
     }
 
-    /// Returns when the stream has ended.
-    ///
-    /// @return whether the watch was established
-    private boolean follow(Signed signed) throws InterruptedException {
-        CountDownLatch ended = new CountDownLatch(1);
-        following = ended;
-        long known = cache.known();
-        Events events = new Events(ended, known);
-        StreamObserver<WatchRequest> requests = WatchGrpc.newStub(signed.channel()).watch(events);
+    /// Restarts the stream, because its revisions no longer match those of the etcd cluster.
+    void beginAnew() {
+        Events events = current;
+        if (events != null) {
+            events.end();
+        }
+    }
 
-        try {
-            requests.onNext(
+    /// One stream. Running it ends it, as the wire does when it leaves the stream's server.
+    private final class Events implements StreamObserver<WatchResponse>, Runnable {
+
+        private @Nullable StreamObserver<WatchRequest> requests;
+        private boolean ended;
+
+        /// The revision after which events start; zero for the current one.
+        private volatile long known;
+
+        private volatile boolean opened;
+
+        /// The last value of each member key, without WAL positions.
+        private final Map<String, String> members = new HashMap<>();
+
+        synchronized void open(Signed signed) {
+            if (ended) {
+                return;
+            }
+            known = cache.known();
+            StreamObserver<WatchRequest> stream = WatchGrpc.newStub(signed.channel()).watch(this);
+            requests = stream;
+            stream.onNext(
                     WatchRequest.newBuilder()
                             .setCreateRequest(
                                     WatchCreateRequest.newBuilder()
@@ -109,35 +131,42 @@ final class Etcd3Watch implements AutoCloseable {
                                             .setRangeEnd(keys.end())
                                             .setStartRevision(known == 0 ? 0 : known + 1))
                             .build());
-            ended.await();
-            return events.opened;
-        } finally {
-            cache.closed();
-            requests.onError(new InterruptedException("watch closed"));
         }
-    }
 
-    private final class Events implements StreamObserver<WatchResponse> {
-        private final CountDownLatch ended;
-        private final long known;
-        private volatile boolean opened;
+        synchronized boolean hasEnded() {
+            return ended;
+        }
 
-        /// The last value of each member key, without WAL positions.
-        private final Map<String, String> members = new HashMap<>();
+        /// Cancels the stream, and has it replaced unless the watch is closed.
+        synchronized void end() {
+            if (ended) {
+                return;
+            }
+            ended = true;
+            wire.streamEnded(this);
+            if (requests != null) {
+                requests.onError(new InterruptedException("watch closed"));
+            }
+            if (!closed) {
+                wire.schedule(() -> reconnectAfter(this), Duration.ZERO);
+            }
+        }
 
-        /// @param known the revision after which events start; zero for the current one
-        Events(CountDownLatch ended, long known) {
-            this.ended = ended;
-            this.known = known;
+        @Override
+        public void run() {
+            end();
         }
 
         @Override
         public void onNext(WatchResponse response) {
+            if (hasEnded()) {
+                return;
+            }
             if (response.getCompactRevision() > 0 || response.getCanceled()) {
                 // The intermediate events are no longer available.
                 cache.lost();
                 subscribers.tell(EnumSet.allOf(Hint.class));
-                ended.countDown();
+                end();
                 return;
             }
             if (response.getCreated()) {
@@ -177,31 +206,20 @@ final class Etcd3Watch implements AutoCloseable {
 
         @Override
         public void onError(Throwable problem) {
-            ended.countDown();
+            end();
         }
 
         @Override
         public void onCompleted() {
-            ended.countDown();
+            end();
         }
     }
 
     /// Ends the stream before its connection is closed.
     @Override
     public void close() {
-        Thread running;
-        synchronized (this) {
-            closed.countDown();
-            running = thread;
-        }
-        if (running == null || running.equals(Thread.currentThread())) {
-            return;
-        }
-        running.interrupt();
-        try {
-            boolean _ = running.join(ENDS_WITHIN);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        closed = true;
+        beginAnew();
+        cache.closed();
     }
 }

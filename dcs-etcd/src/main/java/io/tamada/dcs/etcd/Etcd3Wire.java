@@ -18,13 +18,20 @@ import io.tamada.dcs.internal.ServerVersion;
 import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +50,12 @@ final class Etcd3Wire implements AutoCloseable {
     private final Discovery discovery;
     private final TimeSource time;
     private final ServerCalls<Endpoint> calls;
-    private volatile boolean closed;
-    private volatile @Nullable Watched watched;
+
+    private final Set<Watched> watched = ConcurrentHashMap.newKeySet();
+
+    /// Opens and replaces the streams of all watches. An open stream needs no thread.
+    private final ScheduledExecutorService streams =
+            Executors.newSingleThreadScheduledExecutor(PlatformThreads.factory("etcd-watch"));
 
     /// The server that has the stream, and how to make the stream start again.
     private record Watched(Endpoint server, Runnable restart) {}
@@ -142,10 +153,7 @@ final class Etcd3Wire implements AutoCloseable {
         }
         if (response.reply() instanceof Reply.Answered<A>) {
             Link from = response.from();
-            Watched stream = watched;
-            if (stream != null && !stream.server().equals(from.server())) {
-                stream.restart().run();
-            }
+            restartStreams(server -> !server.equals(from.server()));
             discovery.answered(
                     from.server(), within -> authentication.clientUrls(from.channel(), within), by);
         }
@@ -224,9 +232,14 @@ final class Etcd3Wire implements AutoCloseable {
 
     private void reconnect(Endpoint server) {
         channels.retire(server);
-        Watched stream = watched;
-        if (stream != null && stream.server().equals(server)) {
-            stream.restart().run();
+        restartStreams(server::equals);
+    }
+
+    private void restartStreams(Predicate<Endpoint> onServer) {
+        for (Watched stream : watched) {
+            if (onServer.test(stream.server())) {
+                stream.restart().run();
+            }
         }
     }
 
@@ -281,12 +294,24 @@ final class Etcd3Wire implements AutoCloseable {
         if (link == null) {
             return null;
         }
-        watched = new Watched(link.server(), moved);
+        watched.add(new Watched(link.server(), moved));
         return authentication.signed(link.channel(), by);
     }
 
-    boolean isClosed() {
-        return closed;
+    /// Forgets a stream that has ended.
+    ///
+    /// @param moved as given to [#stream]
+    void streamEnded(Runnable moved) {
+        watched.removeIf(stream -> stream.restart().equals(moved));
+    }
+
+    /// Runs a step of a watch on the thread that all watches share, unless this is closed.
+    void schedule(Runnable step, Duration delay) {
+        try {
+            var _ = streams.schedule(step, delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException _) {
+            // Closed.
+        }
     }
 
     TimeSource time() {
@@ -295,7 +320,7 @@ final class Etcd3Wire implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
+        streams.shutdownNow();
         calls.close();
         channels.close();
     }

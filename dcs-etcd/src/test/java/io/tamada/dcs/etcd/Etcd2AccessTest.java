@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.internal.AccessDenial;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Precondition;
@@ -13,6 +14,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
+import io.tamada.testkit.internal.Connections;
 import io.tamada.testkit.internal.EtcdServer;
 import io.tamada.testkit.internal.Eventually;
 import java.net.URI;
@@ -133,6 +135,17 @@ class Etcd2AccessTest {
                 store(server, Map.of("username", "tamada", "password", "open-sesame"));
         assertThat(write(store)).isInstanceOf(WriteResult.Applied.class);
         assertThat(read(store)).isInstanceOf(ReadResult.Seen.class);
+
+        Map<String, Object> section =
+                Map.of(
+                        "host",
+                        "127.0.0.1:" + server.port(),
+                        "username",
+                        "tamada",
+                        "password",
+                        "open-sesame");
+        assertThat(Connections.list(new Etcd2Provider(), section))
+                .isInstanceOf(DcsConnection.Listing.Denied.class);
 
         DistributedConfigStore wrong =
                 store(server, Map.of("username", "tamada", "password", "close-sesame"));

@@ -8,12 +8,14 @@ import io.tamada.dcs.KeyValueStore.Range;
 import io.tamada.dcs.KeyValueStore.Session;
 import io.tamada.dcs.KeyValueStore.SessionResult;
 import io.tamada.dcs.internal.AccessDenial;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
+import io.tamada.testkit.internal.Connections;
 import io.tamada.testkit.internal.EtcdServer;
 import io.tamada.testkit.internal.Eventually;
 import java.nio.file.Files;
@@ -120,6 +122,10 @@ class Etcd3AccessTest {
                     assertThat(leads(store, session)).isInstanceOf(WriteResult.Applied.class);
                     return heard.contains(Hint.LEADER);
                 });
+        Map<String, Object> section = new HashMap<>(login("tamada", "open-sesame"));
+        section.put("host", "127.0.0.1:" + server.port());
+        assertThat(Connections.list(new Etcd3Provider(), section))
+                .isInstanceOf(DcsConnection.Listing.Denied.class);
         assertThat(store.range(soon())).isInstanceOf(Range.Seen.class);
         assertThat(store.renewSession(session, "leader", soon()))
                 .isInstanceOf(SessionResult.Granted.class);

@@ -2,13 +2,16 @@ package io.tamada.dcs.etcd;
 
 import io.tamada.dcs.KeyPaths;
 import io.tamada.ha.dcs.DcsCapabilities;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.MemberName;
 import io.tamada.testkit.DcsServerContract;
+import io.tamada.testkit.internal.Connections;
 import io.tamada.testkit.internal.EtcdServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
@@ -43,5 +46,12 @@ class Etcd3ContractTest extends DcsServerContract {
     protected boolean isShared(Thread thread) {
         return thread.getName().startsWith("grpc-")
                 || thread.getName().startsWith("globalEventExecutor");
+    }
+
+    @Override
+    protected Optional<DcsConnection> connect(int port, String namespace) {
+        return Optional.of(
+                new Etcd3Provider()
+                        .connect(Connections.context(Stores.section(List.of(port)), namespace)));
     }
 }

@@ -180,7 +180,7 @@ final class KubeObjects implements AutoCloseable {
     }
 
     /// Parses a list, or a single object.
-    private static List<KubeObject> objectsIn(Map<String, @Nullable Object> answer) {
+    static List<KubeObject> objectsIn(Map<String, @Nullable Object> answer) {
         if (!answer.containsKey("items")) {
             return List.of(KubeObject.of(answer));
         }
@@ -373,7 +373,9 @@ final class KubeObjects implements AutoCloseable {
     synchronized void follow() {
         if (follower == null && !closed) {
             follower =
-                    PlatformThreads.start("kubernetes-watch-" + kind.resource(), this::following);
+                    PlatformThreads.start(
+                            "kubernetes-watch-" + kind.resource() + " " + kind.clusterLabels(),
+                            this::following);
         }
     }
 

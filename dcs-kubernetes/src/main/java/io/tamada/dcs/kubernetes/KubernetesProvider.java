@@ -1,5 +1,6 @@
 package io.tamada.dcs.kubernetes;
 
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.StoreSetting;
@@ -39,6 +40,15 @@ public final class KubernetesProvider implements DcsProvider {
                 context.time());
     }
 
+    @Override
+    public DcsConnection connect(DcsConnection.Context context) {
+        KubernetesSettings settings =
+                KubernetesSettings.of(section(context.settings(), context.namespace()));
+        Credentials credentials =
+                Credentials.of(settings, System.getenv(), Credentials.SERVICE_ACCOUNT);
+        return new KubernetesConnection(new Api(settings, credentials), settings, context);
+    }
+
     /// Returns the section with the effective namespace. As in Patroni, the top-level `namespace`
     /// overrides the section's, unless it is a key prefix such as `/service`.
     static ConfigDocument section(ConfigDocument own, String general) {
@@ -50,6 +60,8 @@ public final class KubernetesProvider implements DcsProvider {
     /// @param group the Citus group; null without Citus
     record Cluster(String scope, @Nullable Integer group) {
 
+        static final String GROUP_LABEL = "citus-group";
+
         String prefix() {
             return group == null ? scope : scope + "-" + group;
         }
@@ -59,7 +71,7 @@ public final class KubernetesProvider implements DcsProvider {
             Map<String, String> labels = new LinkedHashMap<>(settings.labels());
             labels.put(settings.scopeLabel(), scope);
             if (group != null) {
-                labels.put("citus-group", group.toString());
+                labels.put(GROUP_LABEL, group.toString());
             }
             return labels;
         }
@@ -72,13 +84,7 @@ public final class KubernetesProvider implements DcsProvider {
             @Nullable MemberName member,
             Duration ttl,
             TimeSource time) {
-        return new KubernetesStore(
-                settings,
-                new Api(settings, credentials),
-                new Layout(cluster.prefix(), settings.endpoint() != null),
-                cluster.labels(settings),
-                member,
-                ttl,
-                time);
+        Api api = new Api(settings, credentials);
+        return new KubernetesStore(settings, api, cluster, member, ttl, time, api::close);
     }
 }

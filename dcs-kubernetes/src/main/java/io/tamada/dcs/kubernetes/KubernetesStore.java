@@ -56,6 +56,7 @@ final class KubernetesStore implements DistributedConfigStore {
     private final Layout layout;
     private final OwnName member;
     private final Api api;
+    private final Runnable release;
     private final AccessDenial denial = new AccessDenial();
     private final KubeObjects objects;
     private final KubeObjects pods;
@@ -69,18 +70,20 @@ final class KubernetesStore implements DistributedConfigStore {
     private volatile boolean closed;
 
     /// @param member the local member, whose name is the pod name; null for a tool
-    /// @param clusterLabels the labels of all objects and pods of this cluster
     /// @param ttl the TTL for a leader record that has none
+    /// @param release called by [#close], to close a connection that no other client shares
     KubernetesStore(
             KubernetesSettings settings,
             Api api,
-            Layout layout,
-            Map<String, String> clusterLabels,
+            KubernetesProvider.Cluster cluster,
             @Nullable MemberName member,
             Duration ttl,
-            TimeSource time) {
+            TimeSource time,
+            Runnable release) {
+        Map<String, String> clusterLabels = cluster.labels(settings);
+        this.release = release;
         this.settings = settings;
-        this.layout = layout;
+        this.layout = new Layout(cluster.prefix(), settings.endpoint() != null);
         this.member = new OwnName(member);
         this.api = api;
         this.clock = new LeaderClock(time, ttl);
@@ -441,6 +444,6 @@ final class KubernetesStore implements DistributedConfigStore {
         hints.close();
         objects.close();
         pods.close();
-        api.close();
+        release.run();
     }
 }

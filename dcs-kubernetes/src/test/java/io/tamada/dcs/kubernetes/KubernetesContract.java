@@ -1,6 +1,7 @@
 package io.tamada.dcs.kubernetes;
 
 import io.tamada.ha.dcs.DcsCapabilities;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.TimeSource;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -71,6 +73,11 @@ abstract class KubernetesContract extends DcsContract {
         @Override
         public DistributedConfigStore open(@Nullable MemberName member, Duration ttl) {
             return namespace.open(member == null ? null : member.value(), ttl, Map.of());
+        }
+
+        @Override
+        public Optional<DcsConnection> connect() {
+            return Optional.of(namespace.connect());
         }
 
         @Override

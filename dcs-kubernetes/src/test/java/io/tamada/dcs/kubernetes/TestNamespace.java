@@ -1,10 +1,12 @@
 package io.tamada.dcs.kubernetes;
 
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.testkit.internal.Connections;
 import io.tamada.testkit.internal.KubernetesServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,6 +122,14 @@ record TestNamespace(KubernetesServer server, String name, Mode mode, Path accou
                 member == null ? null : MemberName.of(member),
                 ttl,
                 time);
+    }
+
+    DcsConnection connect() {
+        KubernetesSettings settings = KubernetesSettings.of(section(Map.of()));
+        return new KubernetesConnection(
+                new Api(settings, Credentials.of(settings, environment(), account)),
+                settings,
+                Connections.context(section(Map.of()), name));
     }
 
     /// One object as the administrator sees it.

@@ -44,7 +44,7 @@ final class ChangeWatch implements AutoCloseable {
 
     private synchronized void start() {
         if (thread == null && !closed) {
-            thread = PlatformThreads.start("raft-watch", this::run);
+            thread = PlatformThreads.start("raft-watch " + paths, this::run);
         }
     }
 

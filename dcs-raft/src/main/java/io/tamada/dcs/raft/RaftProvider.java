@@ -6,6 +6,7 @@ import io.tamada.dcs.KeyValueStore;
 import io.tamada.dcs.raft.wire.Caller;
 import io.tamada.dcs.raft.wire.Network;
 import io.tamada.dcs.raft.wire.WireTimers;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.StoreSetting;
@@ -126,20 +127,32 @@ public final class RaftProvider implements DcsProvider {
 
     static RaftStore client(
             RaftSettings settings, Network network, KeyPaths paths, TimeSource time) {
+        Remote remote = remote(settings, network);
+        return new RaftStore(remote.client(), paths, time, remote.release()::run, null);
+    }
+
+    @Override
+    public DcsConnection connect(DcsConnection.Context context) {
+        RaftSettings settings = RaftSettings.of(context.settings());
+        Remote remote = remote(settings, network(settings));
+        return new RaftConnection(remote.client(), remote.release(), context);
+    }
+
+    /// A client of voters that run in other processes, and the way to close it.
+    private record Remote(GroupClient client, Runnable release) {}
+
+    private static Remote remote(RaftSettings settings, Network network) {
         ScheduledThreadPoolExecutor timer = WireTimers.scheduler("raft-client-timer");
         long connection = settings.timing().connection().toMillis();
         Caller caller = new Caller(network, timer, (int) Math.min(2_000, connection), connection);
         GroupClient client =
                 new GroupClient(
                         caller, settings.nodes(), null, null, settings.timing().connection());
-        return new RaftStore(
+        return new Remote(
                 client,
-                paths,
-                time,
                 () -> {
                     caller.close();
                     timer.shutdownNow();
-                },
-                null);
+                });
     }
 }

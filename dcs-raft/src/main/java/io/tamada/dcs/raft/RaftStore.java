@@ -281,7 +281,7 @@ final class RaftStore implements KeyValueStore {
         return closed ? new Reply.Failed("the DCS client is closed") : client.ask(ask, by);
     }
 
-    private static String problem(Reply reply) {
+    static String problem(Reply reply) {
         return reply instanceof Reply.Failed(String problem) ? problem : "unexpected response type";
     }
 

@@ -3,14 +3,18 @@ package io.tamada.dcs.raft;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueDcs;
 import io.tamada.ha.dcs.DcsCapabilities;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DistributedConfigStore;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.DcsContract;
 import io.tamada.testkit.DcsHarness;
+import io.tamada.testkit.internal.Connections;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -71,6 +75,16 @@ abstract class RaftContract extends DcsContract {
         @Override
         public DistributedConfigStore open(@Nullable MemberName member, Duration ttl) {
             return new KeyValueDcs(store(running, paths, opened++), member, ttl);
+        }
+
+        @Override
+        public Optional<DcsConnection> connect() {
+            ConfigDocument section = running.clientSection("secret");
+            return Optional.of(
+                    new RaftProvider()
+                            .connect(
+                                    Connections.context(
+                                            section, "/fleet" + SCOPES.incrementAndGet())));
         }
 
         @Override

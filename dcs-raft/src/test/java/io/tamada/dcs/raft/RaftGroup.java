@@ -157,15 +157,17 @@ final class RaftGroup implements AutoCloseable {
         return client(password, PATHS);
     }
 
+    ConfigDocument clientSection(String password) {
+        return ConfigDocument.of(
+                Map.of(
+                        "partner_addrs",
+                        addresses.stream().map(Address::toString).toList(),
+                        "password",
+                        password));
+    }
+
     RaftStore client(String password, KeyPaths paths) {
-        RaftSettings settings =
-                RaftSettings.of(
-                        ConfigDocument.of(
-                                Map.of(
-                                        "partner_addrs",
-                                        addresses.stream().map(Address::toString).toList(),
-                                        "password",
-                                        password)));
+        RaftSettings settings = RaftSettings.of(clientSection(password));
         return RaftProvider.client(
                 settings, new Network(GroupSecret.of(password), null), paths, TIME);
     }

@@ -2,6 +2,7 @@ package io.tamada.dcs.zookeeper;
 
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueDcs;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.StoreSetting;
@@ -68,16 +69,31 @@ public final class ExhibitorProvider implements DcsProvider {
         LibraryLogging.disableByDefault();
         ZooKeeperSettings settings =
                 ZooKeeperSettings.withoutServers(ExhibitorSettings.SECTION, section);
+        SharedConnection work = connection(settings, section, timeout);
+        return new ZooKeeperStore(
+                new Layout(paths, settings.access(), mayBeInUse), work, _ -> {}, time, work::close);
+    }
+
+    @Override
+    public DcsConnection connect(DcsConnection.Context context) {
+        LibraryLogging.disableByDefault();
+        ZooKeeperSettings settings =
+                ZooKeeperSettings.withoutServers(section(), context.settings());
+        return new ZooKeeperConnection(
+                connection(
+                        settings, context.settings(), SharedConnection.timeout(context.timings())),
+                settings.access(),
+                context.namespace(),
+                context);
+    }
+
+    /// The connection is replaced when the server list changes, to leave removed servers.
+    private static SharedConnection connection(
+            ZooKeeperSettings settings, ConfigDocument section, Duration timeout) {
         Exhibitor exhibitor = new Exhibitor(ExhibitorSettings.of(section));
-        ZooKeeperStore store =
-                new ZooKeeperStore(
-                        new Layout(paths, settings.access(), mayBeInUse),
-                        new Dialer(exhibitor::servers, settings),
-                        exhibitor,
-                        _ -> {},
-                        timeout,
-                        time);
-        exhibitor.onChange(store::serversChanged);
-        return store;
+        SharedConnection work =
+                new SharedConnection(new Dialer(exhibitor::servers, settings), exhibitor, timeout);
+        exhibitor.onChange(work::move);
+        return work;
     }
 }

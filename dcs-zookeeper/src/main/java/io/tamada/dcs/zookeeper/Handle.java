@@ -2,10 +2,13 @@ package io.tamada.dcs.zookeeper;
 
 import io.tamada.ha.port.PlatformThreads;
 import java.io.IOException;
+import org.apache.zookeeper.AsyncCallback;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.HostProvider;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.jspecify.annotations.Nullable;
 
 /// A ZooKeeper handle that closes without ending its session. Ephemeral keys are left to expire,
 /// and an unreachable server does not block the caller.
@@ -51,6 +54,19 @@ final class Handle extends ZooKeeper {
     public boolean close(int waitMillis) {
         close();
         return true;
+    }
+
+    /// Sends nothing, because ZooKeeper 3.4 closes the connection on this request. A cache of
+    /// Curator asks for it when it is closed, and ignores the watches that remain.
+    @Override
+    public void removeWatches(
+            String path,
+            Watcher watcher,
+            Watcher.WatcherType type,
+            boolean local,
+            AsyncCallback.VoidCallback done,
+            @Nullable Object context) {
+        done.processResult(KeeperException.Code.OK.intValue(), path, context);
     }
 
     /// Ends the session, which deletes its keys.

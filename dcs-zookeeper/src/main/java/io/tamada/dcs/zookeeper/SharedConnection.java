@@ -1,11 +1,16 @@
 package io.tamada.dcs.zookeeper;
 
+import io.tamada.dcs.KeyPaths;
+import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -13,6 +18,7 @@ import org.apache.curator.ensemble.EnsembleProvider;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
+import org.apache.curator.utils.ZookeeperCompatibility;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.Watcher;
@@ -32,7 +38,10 @@ final class SharedConnection implements AutoCloseable {
 
     private final Dialer dialer;
     private final CuratorFramework curator;
-    private final ChangeHints hints;
+
+    /// The watched clusters, by their base path. They stay watched until this is closed.
+    private final Map<String, ChangeHints> hints = new ConcurrentHashMap<>();
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
@@ -54,10 +63,9 @@ final class SharedConnection implements AutoCloseable {
     }
 
     /// @param timeout the session timeout
-    /// @param hints is told when the connection is made, lost or abandoned
-    SharedConnection(Dialer dialer, EnsembleProvider servers, Duration timeout, ChangeHints hints) {
+    SharedConnection(Dialer dialer, EnsembleProvider servers, Duration timeout) {
         this.dialer = dialer;
-        this.hints = hints;
+
         int millis = (int) timeout.toMillis();
         this.curator =
                 CuratorFrameworkFactory.builder()
@@ -65,6 +73,11 @@ final class SharedConnection implements AutoCloseable {
                         .sessionTimeoutMs(millis)
                         .connectionTimeoutMs(millis)
                         .retryPolicy(new RetryOneTime(1))
+                        // The caches then use the one-time watches that every server has.
+                        .zookeeperCompatibility(
+                                ZookeeperCompatibility.builder()
+                                        .hasPersistentWatchers(false)
+                                        .build())
                         .zookeeperFactory((_, wanted, watcher, _) -> opened(wanted, watcher))
                         .build();
         curator.start();
@@ -79,10 +92,14 @@ final class SharedConnection implements AutoCloseable {
                     dialer.permanent(
                             timeoutMillis,
                             event -> {
-                                if (event.getType() == EventType.None) {
-                                    turned(event.getState(), self);
-                                }
+                                boolean connected =
+                                        event.getType() == EventType.None
+                                                && turned(event.getState(), self);
                                 watcher.process(event);
+                                // A cache sets its watches only if Curator knows of the connection.
+                                if (connected && !closed) {
+                                    hints.values().forEach(ChangeHints::restart);
+                                }
                             });
             newest = self[0];
             connection = null;
@@ -92,24 +109,36 @@ final class SharedConnection implements AutoCloseable {
         }
     }
 
-    private void turned(KeeperState state, Handle[] self) {
+    /// @return whether the newest handle has connected
+    private boolean turned(KeeperState state, Handle[] self) {
         boolean connected = state == KeeperState.SyncConnected;
         lock.lock();
         try {
             boolean lost = connection != null && state != KeeperState.SaslAuthenticated;
             if (!self[0].equals(newest) || !(connected || lost)) {
-                return;
+                return false;
             }
             connection = connected ? self[0] : null;
             changed.signalAll();
         } finally {
             lock.unlock();
         }
-        if (connected) {
-            hints.connected(self[0]);
-        } else {
-            hints.connectionChanged();
+        if (!connected) {
+            hints.values().forEach(ChangeHints::connectionChanged);
         }
+        return connected;
+    }
+
+    /// Sends hints about one cluster's keys.
+    Subscription watch(KeyPaths paths, WakeUps wakeUps) {
+        return closed
+                ? () -> {}
+                : hints.computeIfAbsent(paths.base(), _ -> new ChangeHints(curator, paths))
+                        .add(wakeUps);
+    }
+
+    Dialer dialer() {
+        return dialer;
     }
 
     List<Problem> problems() {
@@ -221,7 +250,7 @@ final class SharedConnection implements AutoCloseable {
     }
 
     private void renew() {
-        hints.connectionChanged();
+        hints.values().forEach(ChangeHints::connectionChanged);
         try {
             curator.getZookeeperClient().reset();
         } catch (Exception e) {

@@ -2,17 +2,20 @@ package io.tamada.dcs.zookeeper;
 
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueDcs;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreUrl;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.time.TimeSource;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.curator.ensemble.fixed.FixedEnsembleProvider;
 
 /// The DCS provider for ZooKeeper, configured by the `zookeeper` section. It requires ZooKeeper 3.4
@@ -67,16 +70,16 @@ public final class ZooKeeperProvider implements DcsProvider {
             boolean mayBeInUse,
             Duration timeout,
             TimeSource time) {
+
         LibraryLogging.disableByDefault();
         ZooKeeperSettings settings = ZooKeeperSettings.of(name, section);
         // The chroot is a prefix of our paths, so that it is created like any other parent node.
         KeyPaths rooted = KeyPaths.of(settings.chroot(), paths.base(), null);
         var servers = new AtomicReference<>(settings.servers());
+        SharedConnection work = connection(settings, servers::get, timeout);
         return new ZooKeeperStore(
                 new Layout(rooted, settings.access(), mayBeInUse),
-                new Dialer(servers::get, settings),
-                new FixedEnsembleProvider(
-                        ZooKeeperSettings.connectString(settings.servers()), false),
+                work,
                 changed -> {
                     ZooKeeperSettings next = ZooKeeperSettings.of(name, changed);
                     if (!next.chroot().equals(settings.chroot())) {
@@ -86,7 +89,30 @@ public final class ZooKeeperProvider implements DcsProvider {
                     }
                     servers.set(next.servers());
                 },
-                timeout,
-                time);
+                time,
+                work::close);
+    }
+
+    @Override
+    public DcsConnection connect(DcsConnection.Context context) {
+        LibraryLogging.disableByDefault();
+        ZooKeeperSettings settings = ZooKeeperSettings.of(section(), context.settings());
+        return new ZooKeeperConnection(
+                connection(
+                        settings, settings::servers, SharedConnection.timeout(context.timings())),
+                settings.access(),
+                settings.chroot() + "/" + context.namespace(),
+                context);
+    }
+
+    private static SharedConnection connection(
+            ZooKeeperSettings settings,
+            Supplier<List<InetSocketAddress>> servers,
+            Duration timeout) {
+        return new SharedConnection(
+                new Dialer(servers, settings),
+                new FixedEnsembleProvider(
+                        ZooKeeperSettings.connectString(settings.servers()), false),
+                timeout);
     }
 }

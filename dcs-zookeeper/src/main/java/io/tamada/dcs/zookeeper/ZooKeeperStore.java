@@ -13,9 +13,10 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.curator.ensemble.EnsembleProvider;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +37,10 @@ final class ZooKeeperStore implements KeyValueStore {
 
     private final Layout layout;
     private final Consumer<ConfigDocument> reload;
-    private final SharedConnection work;
+    final SharedConnection work;
     private final LeaseSessions sessions;
-    private final ChangeHints hints;
+    private final Runnable release;
+    private final Set<Subscription> watches = ConcurrentHashMap.newKeySet();
     private final Snapshot snapshot;
     private final PlainKeys plain;
     private final OwnedKeys owned;
@@ -46,19 +48,18 @@ final class ZooKeeperStore implements KeyValueStore {
     private volatile boolean closed;
 
     /// @param reload gives the dialer the servers of a changed section
-    /// @param timeout the timeout of the session used for reads
+    /// @param release called by [#close], to close a connection that no other client shares
     ZooKeeperStore(
             Layout layout,
-            Dialer dialer,
-            EnsembleProvider servers,
+            SharedConnection work,
             Consumer<ConfigDocument> reload,
-            Duration timeout,
-            TimeSource time) {
+            TimeSource time,
+            Runnable release) {
         this.layout = layout;
         this.reload = reload;
-        this.hints = new ChangeHints(layout.paths());
-        this.work = new SharedConnection(dialer, servers, timeout, hints);
-        this.sessions = new LeaseSessions(dialer, time);
+        this.work = work;
+        this.release = release;
+        this.sessions = new LeaseSessions(work.dialer(), time);
         this.snapshot = new Snapshot(layout, work);
         this.plain = new PlainKeys(layout, work);
         this.owned = new OwnedKeys(layout, plain);
@@ -185,14 +186,12 @@ final class ZooKeeperStore implements KeyValueStore {
 
     @Override
     public Subscription watch(WakeUps wakeUps) {
-        return hints.add(wakeUps);
-    }
-
-    /// Reconnects after the ensemble's server list has changed, to leave removed servers.
-    void serversChanged() {
-        if (!closed) {
-            work.move();
-        }
+        Subscription watch = work.watch(layout.paths(), wakeUps);
+        watches.add(watch);
+        return () -> {
+            watches.remove(watch);
+            watch.close();
+        };
     }
 
     @Override
@@ -200,7 +199,8 @@ final class ZooKeeperStore implements KeyValueStore {
         if (!closed) {
             closed = true;
             sessions.close();
-            work.close();
+            watches.forEach(Subscription::close);
+            release.run();
         }
     }
 }

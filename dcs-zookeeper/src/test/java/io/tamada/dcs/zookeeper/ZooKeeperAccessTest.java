@@ -8,6 +8,7 @@ import io.tamada.dcs.KeyValueStore.Range;
 import io.tamada.dcs.KeyValueStore.Session;
 import io.tamada.dcs.KeyValueStore.SessionResult;
 import io.tamada.dcs.internal.AccessDenial;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.dcs.WriteResult;
@@ -15,6 +16,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.Certificates;
+import io.tamada.testkit.internal.Connections;
 import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.FreePorts;
 import io.tamada.testkit.internal.ZooKeeperServer;
@@ -116,6 +118,8 @@ class ZooKeeperAccessTest {
         works(store(withPassword(section, "right")));
         for (Map<String, @Nullable Object> other :
                 List.of(section, withPassword(section, "wrong"))) {
+            assertThat(Connections.list(new ZooKeeperProvider(), other))
+                    .isInstanceOf(DcsConnection.Listing.Denied.class);
             ZooKeeperStore stranger = store(other);
             awaitNotAuthorised(stranger);
             assertThat(stranger.problems())

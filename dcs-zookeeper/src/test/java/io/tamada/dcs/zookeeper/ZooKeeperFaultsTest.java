@@ -72,7 +72,7 @@ class ZooKeeperFaultsTest extends DcsFaultsContract {
         Thread writer = Thread.ofPlatform().start(write);
         Eventually.await(
                 "it waits for an answer", () -> writer.getState() == Thread.State.TIMED_WAITING);
-        store.serversChanged();
+        store.work.move();
         assertThat(write.get()).isInstanceOf(WriteResult.Unknown.class);
     }
 
@@ -136,7 +136,7 @@ class ZooKeeperFaultsTest extends DcsFaultsContract {
         Eventually.await("the watch is set", () -> heard.contains(Hint.CONNECTION));
         heard.clear();
 
-        store.serversChanged();
+        store.work.move();
 
         Eventually.await(
                 "the connection was given up and the watch is back",

@@ -72,6 +72,14 @@ public interface DcsProvider {
         return open(context);
     }
 
+    /// Opens a tool's connection to all clusters of a namespace. Like [#open], it does not wait for
+    /// the DCS. By default the clusters cannot be listed, and each client is opened by [#open].
+    ///
+    /// @throws IllegalArgumentException as for [#open]
+    default DcsConnection connect(DcsConnection.Context context) {
+        return new SeparateClients(this, context);
+    }
+
     /// The input for opening a DCS client.
     ///
     /// @param settings the provider's configuration section

@@ -4,7 +4,9 @@ import static io.tamada.testkit.internal.LeaseAssertions.assertBeforeExpiry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.tamada.ha.dcs.ClusterId;
 import io.tamada.ha.dcs.DcsCapabilities;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DcsKey;
 import io.tamada.ha.dcs.DistributedConfigStore;
@@ -15,6 +17,7 @@ import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterStatus;
@@ -47,6 +50,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -1240,6 +1244,64 @@ public abstract class DcsContract {
             }
             together(all);
             granted(renew(store, held[0]));
+        }
+    }
+
+    @Nested
+    class Fleet {
+
+        private static final ClusterId DEMO = new ClusterId("demo", null);
+        private static final ClusterId DEMO2 = new ClusterId("demo2", null);
+
+        private DcsConnection connect() {
+            DcsConnection connection = harness().connect().orElse(null);
+            Assumptions.assumeTrue(connection != null, "the harness does not implement connect");
+            return Objects.requireNonNull(connection);
+        }
+
+        @Test
+        void a_connection_lists_each_cluster_and_citus_group_once() throws Exception {
+            List<ClusterId> all =
+                    List.of(new ClusterId("citus", 0), new ClusterId("citus", 12), DEMO, DEMO2);
+            try (DcsConnection connection = connect()) {
+                assertThat(connection.clusters(by()))
+                        .isEqualTo(new DcsConnection.Listing.Seen(List.of()));
+                for (ClusterId cluster : all) {
+                    try (DistributedConfigStore store = connection.open(cluster)) {
+                        write(store, new DcsEntry.Initialize(SYSTEM));
+                        write(store, config(1L));
+                    }
+                }
+                assertThat(connection.clusters(by()))
+                        .isEqualTo(new DcsConnection.Listing.Seen(all));
+
+                try (DistributedConfigStore store = connection.open(DEMO2)) {
+                    applied(store.deleteCluster(by()));
+                }
+                assertThat(connection.clusters(by()))
+                        .isEqualTo(new DcsConnection.Listing.Seen(all.subList(0, 3)));
+            }
+        }
+
+        @Test
+        void a_client_goes_on_watching_when_another_of_its_connection_is_closed() throws Exception {
+            Set<WakeUps.Hint> heard = ConcurrentHashMap.newKeySet();
+            AtomicLong value = new AtomicLong();
+            try (DcsConnection connection = connect();
+                    DistributedConfigStore staying = connection.open(DEMO);
+                    Subscription _ = staying.watch(heard::add)) {
+                try (DistributedConfigStore leaving = connection.open(DEMO2);
+                        Subscription _ = leaving.watch(_ -> {})) {
+                    write(leaving, config(1L));
+                }
+                Eventually.await(
+                        "a hint about the configuration",
+                        () -> {
+                            write(staying, config(value.incrementAndGet()));
+                            return heard.contains(WakeUps.Hint.CONFIG);
+                        });
+                assertThat(view(staying).config()).isNotNull();
+            }
         }
     }
 }

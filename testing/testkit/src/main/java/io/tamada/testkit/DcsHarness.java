@@ -1,6 +1,7 @@
 package io.tamada.testkit;
 
 import io.tamada.ha.dcs.DcsCapabilities;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.TimeSource;
@@ -26,6 +27,13 @@ public interface DcsHarness extends AutoCloseable {
     ///
     /// @return empty if the cluster of a second harness is to serve as the neighbor
     default Optional<DistributedConfigStore> openNeighbor() {
+        return Optional.empty();
+    }
+
+    /// Opens a tool's connection to a namespace without clusters. The contract closes it.
+    ///
+    /// @return empty if the backend does not implement `DcsProvider.connect`
+    default Optional<DcsConnection> connect() {
         return Optional.empty();
     }
 

@@ -2,6 +2,7 @@ package io.tamada.testkit;
 
 import io.tamada.dcs.KeyPaths;
 import io.tamada.ha.dcs.DcsCapabilities;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.SystemTime;
@@ -76,6 +77,12 @@ public abstract class DcsServerContract extends DcsContract {
     protected abstract DistributedConfigStore open(
             int port, KeyPaths paths, @Nullable MemberName member, Duration ttl);
 
+    /// Opens a tool's connection to a namespace; empty if the backend does not implement
+    /// `DcsProvider.connect`.
+    protected Optional<DcsConnection> connect(int port, String namespace) {
+        return Optional.empty();
+    }
+
     /// Whether the client library shares this thread between its clients.
     protected boolean isShared(Thread thread) {
         return false;
@@ -126,6 +133,11 @@ public abstract class DcsServerContract extends DcsContract {
                             KeyPaths.of("/service", scope + "b", null),
                             null,
                             ttl()));
+        }
+
+        @Override
+        public Optional<DcsConnection> connect() {
+            return DcsServerContract.this.connect(running.port(), "/fleet-" + scope);
         }
 
         @Override

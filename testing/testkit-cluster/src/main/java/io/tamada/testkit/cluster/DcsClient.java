@@ -3,6 +3,7 @@ package io.tamada.testkit.cluster;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore;
 import io.tamada.ha.dcs.DcsCapabilities;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
@@ -69,6 +70,16 @@ final class DcsClient implements KeyValueStore {
                             session.isEmpty() ? null : session));
         }
         return new Range.Seen(entries);
+    }
+
+    DcsConnection.Listing clusters(String namespace, Deadline by) throws InterruptedException {
+        List<String> response = call(by, Call.ALL_KEYS);
+        return answer(response) == Answer.YES
+                ? new DcsConnection.Listing.Seen(
+                        response.stream()
+                                .flatMap(path -> KeyPaths.clusterOf(namespace, path).stream())
+                                .toList())
+                : new DcsConnection.Listing.Unknown(response.get(1));
     }
 
     @Override

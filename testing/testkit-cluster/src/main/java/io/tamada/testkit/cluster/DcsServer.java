@@ -99,8 +99,22 @@ final class DcsServer {
             case OPEN_SESSION -> encoded(store.openSession(Duration.parse(given.get(0)), by));
             case RENEW_SESSION ->
                     encoded(store.renewSession(session(given, 1), orNull(given.get(0)), by));
+            case ALL_KEYS -> allKeys(by);
             case WATCH -> watch(store, wire);
         };
+    }
+
+    private List<String> allKeys(Deadline by) throws InterruptedException {
+        List<String> response = new ArrayList<>(List.of(Answer.YES.name()));
+        for (Map.Entry<String, InMemoryStore> cluster : stores.entrySet()) {
+            try (KeyValueStore store =
+                    cluster.getValue().connect(Waiter.sleeping(time), StoreNetwork.PERFECT)) {
+                if (store.range(by) instanceof KeyValueStore.Range.Seen(var entries)) {
+                    entries.forEach(entry -> response.add(cluster.getKey() + "/" + entry.key()));
+                }
+            }
+        }
+        return response;
     }
 
     /// Sends hints until the connection fails.

@@ -25,6 +25,8 @@ final class Wire {
         REMOVE_ALL,
         OPEN_SESSION,
         RENEW_SESSION,
+        /// The response has the absolute paths of the keys of all clusters.
+        ALL_KEYS,
         /// The responses are hints, until the connection is closed.
         WATCH
     }

@@ -3,9 +3,12 @@ package io.tamada.testkit.cluster;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueDcs;
 import io.tamada.ha.dcs.DcsCapabilities;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DistributedConfigStore;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.testkit.DcsServerContract;
+import io.tamada.testkit.internal.Connections;
 import io.tamada.testkit.internal.FreePorts;
 import io.tamada.testkit.internal.InMemoryStore;
 import io.tamada.testkit.server.ServerProcess;
@@ -14,6 +17,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
@@ -66,5 +70,11 @@ class MemoryDcsTest extends DcsServerContract {
     protected DistributedConfigStore open(
             int port, KeyPaths paths, @Nullable MemberName member, Duration ttl) {
         return new KeyValueDcs(new DcsClient(port, paths), member, ttl);
+    }
+
+    @Override
+    protected Optional<DcsConnection> connect(int port, String namespace) {
+        return Optional.of(
+                new MemoryDcs(port).connect(Connections.context(ConfigDocument.EMPTY, namespace)));
     }
 }

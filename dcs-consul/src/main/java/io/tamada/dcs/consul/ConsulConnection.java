@@ -1,0 +1,74 @@
+package io.tamada.dcs.consul;
+
+import io.tamada.dcs.KeyPaths;
+import io.tamada.dcs.KeyValueDcs;
+import io.tamada.ha.dcs.ClusterId;
+import io.tamada.ha.dcs.DcsConnection;
+import io.tamada.ha.dcs.DistributedConfigStore;
+import io.tamada.ha.time.Deadline;
+import java.util.List;
+import java.util.Objects;
+import org.kiwiproject.consul.option.ConsistencyMode;
+
+/// Serves all clusters of a namespace with one HTTP client.
+record ConsulConnection(ConsulAgent agent, ConsulSettings settings, Context context)
+        implements DcsConnection {
+
+    /// A key that only a rule for the whole namespace covers.
+    private static final String ANY_CLUSTER = "tamada-any-cluster";
+
+    @Override
+    public DistributedConfigStore open(ClusterId cluster) {
+        return new KeyValueDcs(
+                new ConsulStore(
+                        KeyPaths.of(context.namespace(), cluster),
+                        settings,
+                        agent,
+                        cluster.scope() + "-tool",
+                        null,
+                        context.time(),
+                        () -> {}),
+                null,
+                context.timings().ttl());
+    }
+
+    /// Consul omits the keys that the token cannot read from a list. A request for a single key
+    /// shows first whether it may read the namespace.
+    @Override
+    public Listing clusters(Deadline by) throws InterruptedException {
+        String prefix = KeyPaths.prefixOf(context.namespace()).substring(1);
+        ConsistencyMode mode = settings.consistency().mode();
+        Answer<?> access = agent.key(prefix + ANY_CLUSTER, mode, by);
+        if (!isServed(access)) {
+            return failure(access);
+        }
+        Answer<List<String>> keys = agent.keys(prefix, mode, by);
+        if (!(keys instanceof Answer.Answered<List<String>> answered) || !isServed(keys)) {
+            return failure(keys);
+        }
+        return new Listing.Seen(
+                Objects.requireNonNullElse(answered.value(), List.<String>of()).stream()
+                        .flatMap(key -> KeyPaths.clusterOf(context.namespace(), "/" + key).stream())
+                        .toList());
+    }
+
+    private static boolean isServed(Answer<?> answer) {
+        return answer instanceof Answer.Answered<?> answered
+                && (answered.isOk() || answered.status() == 404);
+    }
+
+    private static Listing failure(Answer<?> answer) {
+        return switch (answer) {
+            case Answer.NoResponse<?> silence -> new Listing.Unknown(silence.problem());
+            case Answer.Answered<?> answered ->
+                    answered.status() == 403
+                            ? new Listing.Denied(answered.problem())
+                            : new Listing.Unknown(answered.problem());
+        };
+    }
+
+    @Override
+    public void close() {
+        agent.close();
+    }
+}
