@@ -75,6 +75,8 @@ open module io.tamada.ha {
     exports io.tamada.ha.policy.questions.election to
             io.tamada.client,
             io.tamada.dcs;
+    exports io.tamada.ha.policy.questions.sync to
+            io.tamada.dcs;
     exports io.tamada.ha.upgrade to
             io.tamada.client,
             io.tamada.dcs,

@@ -3,9 +3,14 @@ package io.tamada.ha.limits;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// How long a primary keeps serving after a switchover request, while the standbys replay their
-/// backlog. Whoever waits for the result must allow for it.
+/// How long a primary keeps serving after a switchover request, while the candidate becomes a
+/// synchronous standby and the standbys replay their backlog. Whoever waits for the result must
+/// allow for it.
 public final class SwitchoverWait {
+
+    /// How long our own clients wait for the outcome, unless their caller has less time.
+    public static final Duration OUTCOME = Duration.ofMinutes(15);
+
     private SwitchoverWait() {}
 
     /// A request with a maximum gap is refused after this time, so it waits less long.

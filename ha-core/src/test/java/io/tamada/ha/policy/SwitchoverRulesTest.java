@@ -240,9 +240,7 @@ class SwitchoverRulesTest {
     }
 
     @Test
-    void in_synchronous_mode_a_switchover_goes_to_synchronous_standbys_only() {
-        Given sync = leader().config("synchronous_mode", true).sync("a", "b", 0);
-        sync.switchover("a", "c").turn().passes(Rule.CLEAR_REQUEST);
+    void in_synchronous_mode_a_switchover_without_candidate_goes_to_a_synchronous_standby() {
         leader().config("synchronous_mode", true)
                 .sync("a", "b", 0)
                 .switchover("a", null)
@@ -260,8 +258,10 @@ class SwitchoverRulesTest {
     }
 
     @Test
-    void in_quorum_mode_a_switchover_goes_to_voters_only() {
-        leader().config("synchronous_mode", "quorum")
+    void a_switchover_to_an_asynchronous_standby_that_is_unreachable_is_refused_at_once() {
+        given().iLead()
+                .primary()
+                .config("synchronous_mode", "quorum")
                 .sync("a", "b", 0)
                 .switchover("a", "c")
                 .turn()

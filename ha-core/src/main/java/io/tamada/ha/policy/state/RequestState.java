@@ -2,6 +2,7 @@ package io.tamada.ha.policy.state;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.ScheduledRestart;
@@ -28,7 +29,24 @@ public record RequestState(
 
     /// @param sinceNanos when this member first saw it
     /// @param mark set while the leader waits for the standbys' replay
-    public record Pending(Revision request, long sinceNanos, @Nullable Mark mark) {}
+    /// @param joining set once the leader has begun to make the candidate a synchronous standby
+    public record Pending(
+            Revision request, long sinceNanos, @Nullable Mark mark, @Nullable Joining joining) {
+
+        public Pending with(Mark next) {
+            return new Pending(request, sinceNanos, next, joining);
+        }
+
+        public Pending with(Joining next) {
+            return new Pending(request, sinceNanos, mark, next);
+        }
+    }
+
+    /// The candidate of a switchover that is to become a synchronous standby.
+    ///
+    /// @param position the primary's position at that time. Commits do not wait for the candidate
+    ///   until it has reached it.
+    public record Joining(MemberName name, Lsn position) {}
 
     /// The end of the leader's WAL at one time.
     public record Mark(Lsn position, long atNanos) {}
@@ -38,7 +56,7 @@ public record RequestState(
         Revision request = view.failover() == null ? null : view.failover().revision();
         return pending != null && pending.request.equals(request)
                 ? next
-                : next.pends(request == null ? null : new Pending(request, seen.now(), null));
+                : next.pends(request == null ? null : new Pending(request, seen.now(), null, null));
     }
 
     public RequestState pends(@Nullable Pending pending) {
@@ -82,6 +100,11 @@ public record RequestState(
                 ? stopAbandoned(
                         result instanceof TaskResult.Failed f && !f.retry() ? f.problem() : null)
                 : this;
+    }
+
+    /// Whether the leader waits for its standbys before it begins a switchover.
+    public boolean postponesSwitchover() {
+        return pending != null && (pending.mark != null || pending.joining != null);
     }
 
     /// Whether this member has claimed a restart that has not begun.

@@ -152,11 +152,15 @@ public final class AbsentStandbys {
 
     /// Whether the member's tags and site let the leader make it a synchronous standby.
     public static boolean mayBeSynchronous(Knowledge k, ClusterView view, MemberStatus member) {
+        return mayBeSynchronous(SiteOrder.of(k), view, member);
+    }
+
+    public static boolean mayBeSynchronous(SiteOrder sites, ClusterView view, MemberStatus member) {
         MemberName relay = Upstreams.preferred(view, member.name(), member.tags());
         return !member.tags().noSync()
                 && !member.tags().noStream()
                 && (relay == null || view.leader().isHeldBy(relay) || view.member(relay) == null)
-                && SiteOrder.of(k).allows(member.site());
+                && sites.allows(member.site());
     }
 
     private static boolean couldAcknowledge(Knowledge k, ClusterView view, MemberStatus member) {

@@ -13,6 +13,7 @@ import io.tamada.ha.policy.questions.Knowledge;
 import io.tamada.ha.policy.questions.election.Obstacles;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.questions.standby.Upstreams;
+import io.tamada.ha.policy.state.RequestState;
 import io.tamada.ha.policy.state.Stalls;
 import io.tamada.ha.policy.state.StandbyRow;
 import io.tamada.ha.policy.state.SyncMemory;
@@ -42,6 +43,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         SiteOrder sites = SiteOrder.of(k);
         Stalls stalls = k.memory().replication().stalls();
         List<StandbyRow> rows = new ArrayList<>(stalls.ordered(eligible(k, view, p)));
+        rows.sort(Comparator.comparing(row -> !isNextLeader(k, row)));
         List<StandbyRow> unreported = unreported(k, view, p);
         // A quorum takes further standbys only if they can be promoted. The fastest ones
         // acknowledge, so it takes none from outside the preferred sites.
@@ -75,6 +77,17 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
                     .forEach(row -> confirmed.remove(row.name()));
         }
         return new SyncCandidates(active, confirmed, memory);
+    }
+
+    /// The candidate of a switchover comes first, unless commits would then wait for it to catch
+    /// up.
+    private static boolean isNextLeader(Knowledge k, StandbyRow row) {
+        RequestState.Pending pending = k.memory().requests().pending();
+        RequestState.Joining joining = pending == null ? null : pending.joining();
+        return joining != null
+                && joining.name().equals(row.name())
+                && !row.position().isBefore(joining.position())
+                && k.memory().replication().stalls().standing(row) != Stalls.Standing.STALLED;
     }
 
     // ---- streaming standbys

@@ -314,7 +314,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     private Duration nextCycleDelay(LocalPostgres.Primary p, SyncStep next) {
         boolean awaits = next instanceof SyncStep.Await;
         d.memory.waits = d.memory.waits.settles(d.seen, !awaits);
-        if (ReplayWait.isOn(d)
+        if (d.memory.requests.postponesSwitchover()
                 || (awaits && !d.hasLasted(d.memory.waits.unsettled(), USUAL_CONFIRMATION))) {
             return VERY_SOON;
         }

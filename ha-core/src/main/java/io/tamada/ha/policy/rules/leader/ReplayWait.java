@@ -36,11 +36,6 @@ record ReplayWait(
     /// For a cascading standby, whose published positions are too old for a round.
     private static final long SMALL_BYTES = 16L << 20;
 
-    static boolean isOn(DecisionContext d) {
-        Pending pending = d.memory.requests.pending();
-        return pending != null && pending.mark() != null;
-    }
-
     /// Returns the members that could be promoted, but whose first commit would wait for a replay.
     List<MemberName> slow() {
         return candidates().stream().filter(name -> !commitsAtOnce(name)).toList();
@@ -64,10 +59,7 @@ record ReplayWait(
         if (pending.mark() == null || d.hasElapsed(pending.mark().atNanos(), ROUND)) {
             d.memory.requests =
                     d.memory.requests.pends(
-                            new Pending(
-                                    pending.request(),
-                                    pending.sinceNanos(),
-                                    new Mark(primary.position(), d.seen.now())));
+                            pending.with(new Mark(primary.position(), d.seen.now())));
         }
     }
 

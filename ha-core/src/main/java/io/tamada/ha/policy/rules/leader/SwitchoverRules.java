@@ -62,6 +62,10 @@ public final class SwitchoverRules {
         if (wrong != null) {
             return clear(d, key, wrong);
         }
+        SyncWait sync = SyncWait.of(d, view, request);
+        if (sync != null) {
+            return sync.decide(key, mine);
+        }
         ReplayWait replay = replayWait(d, view, request);
         List<MemberName> slow = replay == null ? List.of() : replay.slow();
         if (replay != null && replay.isNeeded()) {
@@ -172,7 +176,7 @@ public final class SwitchoverRules {
 
     /// The other members ignore a request that is not due by their own clocks, so only the leader's
     /// clock may decide.
-    private static Decision unschedule(DecisionContext d, Switchover due) {
+    static Decision unschedule(DecisionContext d, Switchover due) {
         return rewrite(
                 d,
                 Rule.BEGIN_SCHEDULED_SWITCHOVER,

@@ -1,0 +1,109 @@
+package io.tamada.ha.policy.rules.leader;
+
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.FailoverRequest.Switchover;
+import io.tamada.ha.model.LocalPostgres;
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Versioned;
+import io.tamada.ha.policy.Decision;
+import io.tamada.ha.policy.questions.sync.AbsentStandbys;
+import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.state.RequestState.Joining;
+import io.tamada.ha.policy.state.RequestState.Pending;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Postpones a switchover until its candidate is a synchronous standby, because no other member can
+/// win the election.
+///
+/// It only names the candidate to the planner of synchronous replication, which takes the same safe
+/// steps as for any replacement. The name is forgotten with the request, so a switchover that is
+/// cancelled or abandoned has nothing to undo.
+///
+/// @param candidates the members that the request names, by name or by site
+record SyncWait(
+        DecisionContext d,
+        ClusterView view,
+        Switchover request,
+        Pending pending,
+        List<MemberStatus> candidates) {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    /// Returns null unless a serving primary is asked for a switchover to asynchronous standbys.
+    static @Nullable SyncWait of(DecisionContext d, ClusterView view, FailoverRequest request) {
+        Pending pending = d.memory.requests.pending();
+        List<MemberStatus> named =
+                view.members().values().stream()
+                        .filter(member -> !member.name().equals(d.me()))
+                        .filter(member ->
+                                request.site() == null
+                                        ? member.name().equals(request.target())
+                                        : request.site().equals(member.site())
+                                                && !member.tags().noFailover())
+                        .toList();
+        return request instanceof Switchover switchover
+                        && pending != null
+                        && d.seen.postgres() instanceof LocalPostgres.Primary
+                        && !named.isEmpty()
+                        && named.stream()
+                                .noneMatch(m -> SuccessionRules.syncAllows(d, view, m.name()))
+                ? new SyncWait(d, view, switchover, pending, named)
+                : null;
+    }
+
+    /// @param mine the primary's position
+    /// @return null while the leader waits
+    @Nullable Decision decide(Versioned<FailoverRequest> key, Lsn mine) {
+        if (request.scheduledAt() != null) {
+            return SwitchoverRules.unschedule(d, request);
+        }
+        Joining joining = pending.joining();
+        if (joining == null) {
+            return begin(key, mine);
+        }
+        return d.hasElapsed(pending.sinceNanos(), TIMEOUT)
+                ? SwitchoverRules.clear(
+                        d,
+                        key,
+                        "%s did not become a synchronous standby within %d s"
+                                .formatted(joining.name(), TIMEOUT.toSeconds()))
+                : postpone(joining.name());
+    }
+
+    /// The synchronous standbys change only for a member that could be promoted afterwards.
+    private @Nullable Decision begin(Versioned<FailoverRequest> key, Lsn mine) {
+        List<MemberName> able =
+                candidates.stream()
+                        .filter(member -> AbsentStandbys.mayBeSynchronous(d, view, member))
+                        .map(MemberStatus::name)
+                        .toList();
+        if (able.isEmpty()) {
+            return SwitchoverRules.clear(
+                    d,
+                    key,
+                    "the tags or the site of %s keep it from being a synchronous standby"
+                            .formatted(candidates.getFirst().name()));
+        }
+        return switch (SuccessionRules.ask(d, view, request.target(), null, true, mine, null)) {
+            case SuccessionRules.Answer.Ask(Decision question) -> question;
+            case SuccessionRules.Answer.No(String reason) -> SwitchoverRules.clear(d, key, reason);
+            case SuccessionRules.Answer.Yes(List<MemberName> healthy) -> {
+                MemberName best = healthy.stream().filter(able::contains).findFirst().orElse(null);
+                if (best == null) {
+                    yield SwitchoverRules.clear(d, key, "none of " + able + " may be promoted");
+                }
+                d.memory.requests = d.memory.requests.pends(pending.with(new Joining(best, mine)));
+                yield postpone(best);
+            }
+        };
+    }
+
+    private @Nullable Decision postpone(MemberName candidate) {
+        return d.pass("postponing the switchover until " + candidate + " is a synchronous standby");
+    }
+}

@@ -1,0 +1,136 @@
+package io.tamada.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.Tags;
+import io.tamada.ha.policy.Rule;
+import io.tamada.simulator.fault.Fault;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// `a` leads, `b` is the synchronous standby by its priority, and the switchover goes to `c`.
+class SwitchoverToAsynchronousStandbyTest {
+
+    private static final MemberName B = MemberName.of("b");
+
+    private static Scenario cluster(Map<String, Object> tagsOfC) {
+        return cluster(Map.of("synchronous_mode", true, "synchronous_mode_strict", true), tagsOfC);
+    }
+
+    private static Scenario cluster(Map<String, Object> settings, Map<String, Object> tagsOfC) {
+        Map<String, Tags> tags =
+                Map.of("b", new Tags(Map.of("sync_priority", 5)), "c", new Tags(tagsOfC));
+        Scenario s =
+                Scenario.of(
+                        Variant.PRODUCTION,
+                        Scenario.setup(List.of("a", "b", "c"), settings, tags, true));
+        assertThat(s.dcs().sync().value().standbys()).containsExactly(B);
+        return s;
+    }
+
+    private static void assertLeads(Scenario s, String leader) {
+        s.passTtls(1);
+        assertThat(s.primary()).isEqualTo(leader);
+        assertThat(s.dcs().failover()).isNull();
+        assertThat(s.dcs().sync().value().standbys()).containsExactly(B);
+        assertThat(s.isWrittenToSoon()).isTrue();
+        assertThat(s.broken()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCandidateBecomesSynchronousAndThenLeads(boolean paused) {
+        Scenario s = cluster(Map.of());
+        if (paused) {
+            s.happens(new Fault.Pause());
+            s.passTtls(1);
+        }
+        s.happens(new Fault.Switchover("c"));
+
+        s.await("the promotion", () -> s.postgres("c").isWritable());
+        assertThat(s.broken()).isEmpty();
+    }
+
+    @Test
+    void aScheduledSwitchoverChangesNothingBeforeItsTime() {
+        Scenario s = cluster(Map.of());
+        s.happens(new Fault.ScheduleSwitchover("c", Duration.ofSeconds(20)));
+        s.pass(Duration.ofSeconds(15));
+        assertThat(s.dcs().sync().value().standbys()).containsExactly(B);
+
+        s.await("the promotion", () -> s.postgres("c").isWritable());
+        assertLeads(s, "c");
+    }
+
+    @Test
+    void inQuorumModeTheCandidateJoinsTheVotersFirst() {
+        // Only b is in the leader's site.
+        Scenario s =
+                cluster(
+                        Map.of(
+                                "synchronous_mode",
+                                "quorum",
+                                "synchronous_cross_site",
+                                "prefer_local"),
+                        Map.of());
+        s.happens(new Fault.Switchover("c"));
+
+        s.await("the promotion", () -> s.postgres("c").isWritable());
+        assertThat(s.broken()).isEmpty();
+    }
+
+    @Test
+    void aCandidateThatNeverCatchesUpHoldsUpNoCommit() {
+        Scenario s = cluster(Map.of());
+        s.happens(new Fault.StallWal("c"));
+        s.pass(Duration.ofSeconds(2));
+        s.happens(new Fault.Switchover("c"));
+
+        for (int i = 0; i < 10; i++) {
+            s.pass(Duration.ofSeconds(3));
+            assertThat(s.isWrittenTo()).isTrue();
+        }
+        assertThat(s.decisions("a", Rule.HAND_OVER)).isEmpty();
+        assertLeads(s, "a");
+    }
+
+    @Test
+    void aCandidateThatStallsHalfwayIsReplacedAgain() {
+        Scenario s = cluster(Map.of());
+        s.happens(new Fault.Switchover("c"));
+        s.awaitDecision("a", Rule.SYNC_NAMES);
+        s.happens(new Fault.StallWal("c"));
+
+        s.await("the end of the request", () -> s.dcs().failover() == null);
+        assertLeads(s, "a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SYNC_NAMES", "SYNC_KEY", "HAND_OVER"})
+    void noCommitIsLostWithTheLeaderHalfway(Rule step) {
+        Scenario s = cluster(Map.of());
+        s.writeEvery(Duration.ofMillis(50));
+        s.happens(new Fault.Switchover("c"));
+        s.awaitDecision("a", step);
+        s.pass(Duration.ofMillis(20));
+        s.happens(new Fault.PowerOff("a"));
+
+        s.await("a promotion", () -> s.postgres("b").isWritable() || s.postgres("c").isWritable());
+        assertThat(s.broken()).isEmpty();
+    }
+
+    @Test
+    void aCandidateThatMayNotBeSynchronousIsRefusedAtOnce() {
+        Scenario s = cluster(Map.of("nosync", true));
+        s.happens(new Fault.Switchover("c"));
+        s.pass(Duration.ofSeconds(12));
+
+        assertThat(s.dcs().failover()).isNull();
+        assertLeads(s, "a");
+    }
+}
