@@ -43,6 +43,7 @@ module io.tamada.pg {
             io.tamada.node,
             io.tamada.simulator;
     exports io.tamada.pg.health to
+            io.tamada.node,
             io.tamada.simulator;
     exports io.tamada.pg.rewind to
             io.tamada.node,

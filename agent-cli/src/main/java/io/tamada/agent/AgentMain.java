@@ -2,8 +2,8 @@ package io.tamada.agent;
 
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.ConfigurationReference;
-import io.tamada.configuration.Finding;
-import io.tamada.configuration.Finding.Severity;
+import io.tamada.configuration.Diagnostic;
+import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.configuration.YamlWriter;
 import io.tamada.configuration.launch.AdjacentBackends;
@@ -154,7 +154,7 @@ public final class AgentMain {
 
     private int validate(Options options) {
         LocalConfiguration configuration = reader(options).read();
-        List<Finding> findings =
+        List<Diagnostic> findings =
                 NodeChecks.validate(configuration, environment, !options.ignoreListenPort());
         findings.forEach(finding ->
                 err.println((finding.severity() == Severity.NOTICE ? "warning: " : "") + finding));

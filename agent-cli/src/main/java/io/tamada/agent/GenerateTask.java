@@ -1,7 +1,7 @@
 package io.tamada.agent;
 
 import io.tamada.configuration.ConfigurationReader;
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.GivenSettings;
 import io.tamada.configuration.YamlWriter;
 import io.tamada.ha.dcs.DcsProviders;
@@ -30,7 +30,7 @@ record GenerateTask(
 
     int run(Options options) {
         GivenSettings given = new ConfigurationReader(null, environment, providers).environment();
-        for (Finding finding : given.findings()) {
+        for (Diagnostic finding : given.findings()) {
             err.println("tamada: " + finding);
         }
         if (!given.findings().isEmpty()) {

@@ -3,7 +3,7 @@ package io.tamada.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.configuration.ConfigurationReader;
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.node.internal.NodeChecks;
@@ -267,9 +267,9 @@ class AgentMainTest {
                         .read();
 
         assertThat(NodeChecks.validate(configuration, Map.of(), true))
-                .extracting(Finding::severity)
-                .filteredOn(severity -> severity != Finding.Severity.NOTICE)
-                .containsExactly(Finding.Severity.INVALID, Finding.Severity.INVALID);
+                .extracting(Diagnostic::severity)
+                .filteredOn(severity -> severity != Diagnostic.Severity.NOTICE)
+                .containsExactly(Diagnostic.Severity.INVALID, Diagnostic.Severity.INVALID);
     }
 
     @Test

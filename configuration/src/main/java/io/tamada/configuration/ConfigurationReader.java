@@ -96,7 +96,7 @@ public final class ConfigurationReader {
 
     private GivenSettings interpreted(PlacedDocument written, Findings findings) {
         PlacedDocument given = Interpreter.local(catalogue, written, new Findings());
-        return new GivenSettings(given.document(), findings.of(Finding.Severity.REFUSED));
+        return new GivenSettings(given.document(), findings.of(Diagnostic.Severity.REFUSED));
     }
 
     /// Returns only the settings from the environment, with any errors in them.
@@ -104,7 +104,7 @@ public final class ConfigurationReader {
         Findings findings = new Findings();
         PlacedDocument given =
                 SecretFiles.read(catalogue, sources.strict().environment(findings), findings);
-        return new GivenSettings(given.document(), findings.of(Finding.Severity.REFUSED));
+        return new GivenSettings(given.document(), findings.of(Diagnostic.Severity.REFUSED));
     }
 
     public Catalogue catalogue() {

@@ -1,6 +1,6 @@
 package io.tamada.configuration;
 
-import io.tamada.configuration.Finding.Severity;
+import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.configuration.Setting.Need;
 import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ClusterSettings;
@@ -81,7 +81,7 @@ final class CrossChecks {
                                     .filter(s -> s.need() == Need.REQUIRED)
                                     .isPresent();
             findings.add(
-                    new Finding(
+                    new Diagnostic(
                             unsafe ? Severity.REFUSED : Severity.INVALID,
                             local.placeOf(path),
                             String.join(".", path),

@@ -1,6 +1,6 @@
 package io.tamada.configuration;
 
-import io.tamada.configuration.Finding.Severity;
+import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.MemberTags;
@@ -73,7 +73,7 @@ public record DynamicReview(List<String> problems, List<String> notes) {
     }
 
     /// @param methods the names of replica creation methods besides those that the document lists
-    private static List<Finding> checkKeys(ConfigDocument document, List<String> methods) {
+    private static List<Diagnostic> checkKeys(ConfigDocument document, List<String> methods) {
         // The validator knows the dynamic configuration by its place in the local file.
         ConfigDocument placed =
                 ConfigDocument.of(

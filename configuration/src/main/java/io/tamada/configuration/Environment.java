@@ -203,8 +203,8 @@ public final class Environment {
         }
         Findings problems = new Findings();
         Object value = value(variable, setting.type(), text, problems);
-        for (Finding each : problems.all()) {
-            if (each.severity() == Finding.Severity.REFUSED) {
+        for (Diagnostic each : problems.all()) {
+            if (each.severity() == Diagnostic.Severity.REFUSED) {
                 findings.invalid(each.place(), each.path(), each.text() + IGNORED);
             } else {
                 findings.add(each);

@@ -1,6 +1,6 @@
 package io.tamada.configuration;
 
-import io.tamada.configuration.Finding.Severity;
+import io.tamada.configuration.Diagnostic.Severity;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -12,24 +12,24 @@ public final class Findings {
     /// Limits the number of findings that a malicious file can produce.
     private static final int FINDINGS_MAX = 500;
 
-    private final List<Finding> all = new ArrayList<>();
+    private final List<Diagnostic> all = new ArrayList<>();
 
     /// The severities of the findings that were kept beyond the limit.
     private final Set<Severity> severities = EnumSet.noneOf(Severity.class);
 
     void refuse(Place place, String path, String text) {
-        add(new Finding(Severity.REFUSED, place, path, text));
+        add(new Diagnostic(Severity.REFUSED, place, path, text));
     }
 
     void invalid(Place place, String path, String text) {
-        add(new Finding(Severity.INVALID, place, path, text));
+        add(new Diagnostic(Severity.INVALID, place, path, text));
     }
 
     void notice(Place place, String path, String text) {
-        add(new Finding(Severity.NOTICE, place, path, text));
+        add(new Diagnostic(Severity.NOTICE, place, path, text));
     }
 
-    void add(Finding finding) {
+    void add(Diagnostic finding) {
         // Beyond the limit, keep one finding of each severity: it can determine whether the agent
         // starts.
         if (all.size() < FINDINGS_MAX
@@ -40,12 +40,12 @@ public final class Findings {
     }
 
     /// Returns all findings in the order in which they were added.
-    public List<Finding> all() {
+    public List<Diagnostic> all() {
         return List.copyOf(all);
     }
 
     /// Returns the findings of one severity.
-    public List<Finding> of(Severity severity) {
+    public List<Diagnostic> of(Severity severity) {
         return all.stream().filter(f -> f.severity() == severity).toList();
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 /// Settings that have not been validated against the catalogue.
 ///
 /// @param findings errors that occurred while interpreted them
-public record GivenSettings(ConfigDocument document, List<Finding> findings) {
+public record GivenSettings(ConfigDocument document, List<Diagnostic> findings) {
 
     public GivenSettings {
         findings = List.copyOf(findings);

@@ -1,6 +1,6 @@
 package io.tamada.configuration;
 
-import io.tamada.configuration.Finding.Severity;
+import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.configuration.Setting.Layer;
 import io.tamada.configuration.Setting.Need;
 import io.tamada.ha.model.internal.Values;

@@ -1,7 +1,7 @@
 package io.tamada.configuration;
 
 import io.tamada.configuration.Catalogue.Branch;
-import io.tamada.configuration.Finding.Severity;
+import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.ha.model.ConfigDocument;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,7 +45,7 @@ final class Interpreter {
         Report report =
                 (severity, path, text) ->
                         findings.add(
-                                new Finding(
+                                new Diagnostic(
                                         severity,
                                         given.placeOf(path),
                                         String.join(".", path),

@@ -27,7 +27,7 @@ public final class LocalConfiguration {
     private final PlacedDocument placed;
     private final Catalogue catalogue;
     private final DcsProviders providers;
-    private final List<Finding> findings;
+    private final List<Diagnostic> findings;
 
     LocalConfiguration(
             PlacedDocument given, Catalogue catalogue, DcsProviders providers, Findings findings) {
@@ -105,7 +105,7 @@ public final class LocalConfiguration {
     /// Adds the provider's own checks of its section, unless the section already has an error.
     private void problems(DcsProviders providers, String section, Findings findings) {
         boolean known =
-                findings.of(Finding.Severity.REFUSED).stream()
+                findings.of(Diagnostic.Severity.REFUSED).stream()
                         .anyMatch(f -> (f.path() + ".").startsWith(section + "."));
         if (known) {
             return;
@@ -121,25 +121,25 @@ public final class LocalConfiguration {
     /// @param section the section that the error is about
     /// @param problem the message, prefixed with the setting name and a colon if it is about one
     ///   setting
-    public Finding objection(String section, String problem) {
+    public Diagnostic objection(String section, String problem) {
         int end = problem.indexOf(": ");
         boolean named =
                 end > 0 && problem.startsWith(section) && !problem.substring(0, end).contains(" ");
         String path = named ? problem.substring(0, end) : section;
-        return new Finding(
-                Finding.Severity.REFUSED,
+        return new Diagnostic(
+                Diagnostic.Severity.REFUSED,
                 placed.placeOf(List.of(path.split("\\."))),
                 path,
                 named ? problem.substring(end + 2) : problem);
     }
 
     /// Returns the errors and warnings for this configuration.
-    public List<Finding> findings() {
+    public List<Diagnostic> findings() {
         return findings;
     }
 
     public boolean isRefused() {
-        return findings.stream().anyMatch(f -> f.severity() == Finding.Severity.REFUSED);
+        return findings.stream().anyMatch(f -> f.severity() == Diagnostic.Severity.REFUSED);
     }
 
     /// Returns the effective settings. An invalid but tolerated value is replaced by the value used

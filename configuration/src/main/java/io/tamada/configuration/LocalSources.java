@@ -100,7 +100,7 @@ final class LocalSources {
                 .all()
                 .forEach(each ->
                         findings.add(
-                                new Finding(each.severity(), whole, each.path(), each.text())));
+                                new Diagnostic(each.severity(), whole, each.path(), each.text())));
         Map<List<String>, PlacedDocument.Spot> spots = new HashMap<>(read.spots());
         spots.replaceAll((_, _) -> new PlacedDocument.Spot(whole, whole));
         return new PlacedDocument(whole, read.document(), spots);

@@ -1,7 +1,7 @@
 package io.tamada.configuration;
 
 import io.tamada.configuration.Catalogue.Branch;
-import io.tamada.configuration.Finding.Severity;
+import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.configuration.Setting.Layer;
 import io.tamada.configuration.Setting.Need;
 import io.tamada.ha.model.internal.ConfigSecrets;
@@ -137,7 +137,7 @@ final class Validator {
             List<String> meant = new ArrayList<>(path.subList(0, path.size() - 1));
             meant.add(nearest.get());
             findings.add(
-                    new Finding(
+                    new Diagnostic(
                             lacksRequired(meant) ? Severity.REFUSED : Severity.INVALID,
                             place,
                             shown,

@@ -46,7 +46,7 @@ class CitusSectionTest {
             })
     void aSectionThatCannotBeUsedRefusesTheStart(String section) {
         assertThat(read(section, Map.of()).findings())
-                .filteredOn(found -> found.severity() == Finding.Severity.REFUSED)
+                .filteredOn(found -> found.severity() == Diagnostic.Severity.REFUSED)
                 .singleElement()
                 .satisfies(found -> assertThat(found.path()).startsWith("citus"));
     }

@@ -81,7 +81,7 @@ class ConfigurationAtLimitTest {
             }
         }
         assertThat(Configurations.reader(file, Map.of()).read().findings())
-                .extracting(Finding::text)
+                .extracting(Diagnostic::text)
                 .containsExactly("unknown key, ignored");
     }
 

@@ -162,8 +162,8 @@ class DynamicReviewTest {
 
         assertThat(findings.all())
                 .filteredOn(finding -> finding.path().equals("bootstrap.dcs"))
-                .extracting(Finding::severity)
-                .containsExactly(Finding.Severity.INVALID);
+                .extracting(Diagnostic::severity)
+                .containsExactly(Diagnostic.Severity.INVALID);
     }
 
     @Test

@@ -122,7 +122,7 @@ class EnvironmentTest {
         assertThat(read(Map.of("PATRONI_SHELF_BORDS", "x", "TAMADA_RESTAPI_LISTN", "y")).root())
                 .isEmpty();
         assertThat(findings.all())
-                .extracting(Finding::toString)
+                .extracting(Diagnostic::toString)
                 .containsExactly(
                         "environment variable PATRONI_SHELF_BORDS: unknown variable, ignored; did you mean"
                                 + " PATRONI_SHELF_BOARDS?",
@@ -144,7 +144,7 @@ class EnvironmentTest {
                                 "TAMADA_JAVA_OPTS", "-Xmx1g"));
 
         assertThat(findings.all())
-                .extracting(Finding::toString)
+                .extracting(Diagnostic::toString)
                 .containsExactly(
                         "environment variable PATRONI_OF_A_LATER_RELEASE: unknown variable, ignored");
         assertThat(findings.valid()).isTrue();
@@ -190,7 +190,7 @@ class EnvironmentTest {
                                 .root())
                 .isEqualTo(Map.of("scope", "b"));
         assertThat(findings.all())
-                .extracting(Finding::toString)
+                .extracting(Diagnostic::toString)
                 .containsExactly(
                         "environment variable PATRONI_SCOPE: ignored because TAMADA_SCOPE is set to a different value; unset one of them");
     }
@@ -207,7 +207,7 @@ class EnvironmentTest {
     void aVariableThatCantBeReadIsNamedWithoutItsValue() {
         read(Map.of("PATRONI_SHELF_BOARDS", "[sesame", "PATRONI_SHELF_LABELS", "sesame]["));
 
-        assertThat(findings.of(Finding.Severity.INVALID))
+        assertThat(findings.of(Diagnostic.Severity.INVALID))
                 .hasSize(2)
                 .allSatisfy(finding ->
                         assertThat(finding.toString())
@@ -259,8 +259,8 @@ class EnvironmentTest {
                         Configurations.reader(directory.resolve("none.yml"), variables)
                                 .read()
                                 .findings())
-                .extracting(Finding::severity)
-                .containsExactly(Finding.Severity.INVALID);
+                .extracting(Diagnostic::severity)
+                .containsExactly(Diagnostic.Severity.INVALID);
 
         Path file = ShelfConfiguration.write(directory, ShelfConfiguration.COMPLETE);
         ConfigurationReader reader = Configurations.reader(file, variables);

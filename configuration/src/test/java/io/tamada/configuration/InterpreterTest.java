@@ -2,7 +2,7 @@ package io.tamada.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.configuration.Finding.Severity;
+import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.testkit.internal.ShelfConfiguration;
 import java.nio.file.Path;
@@ -81,7 +81,7 @@ class InterpreterTest {
 
         assertThat(String.valueOf(read.document().at(setting.split("\\.")))).isEqualTo(meaning);
         assertThat(read.findings())
-                .extracting(Finding::severity)
+                .extracting(Diagnostic::severity)
                 .isEqualTo(severity == null ? List.of() : List.of(severity));
     }
 

@@ -89,7 +89,7 @@ class LocalSourcesTest {
             assertThat(read(path).findings())
                     .singleElement()
                     .satisfies(finding -> {
-                        assertThat(finding.severity()).isEqualTo(Finding.Severity.REFUSED);
+                        assertThat(finding.severity()).isEqualTo(Diagnostic.Severity.REFUSED);
                         assertThat(finding.place().source()).isEqualTo(path.toString());
                     });
         }

@@ -2,7 +2,7 @@ package io.tamada.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.configuration.Finding.Severity;
+import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.testkit.internal.ShelfConfiguration;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ class ValidatorTest {
 
     @TempDir private Path directory;
 
-    private List<Finding> findings(String yaml) {
+    private List<Diagnostic> findings(String yaml) {
         return Configurations.read(directory, yaml).findings();
     }
 
@@ -76,16 +76,16 @@ class ValidatorTest {
 
     @Test
     void keysOfTheUsersOwnAreOnlyNoticed() {
-        List<Finding> found = findings(ShelfConfiguration.COMPLETE + "my_notes: {a: 1}\n");
+        List<Diagnostic> found = findings(ShelfConfiguration.COMPLETE + "my_notes: {a: 1}\n");
 
-        assertThat(found).extracting(Finding::severity).containsExactly(Severity.NOTICE);
+        assertThat(found).extracting(Diagnostic::severity).containsExactly(Severity.NOTICE);
         assertThat(found.getFirst().text()).isEqualTo("unknown key, ignored");
     }
 
     @Test
     void anUnknownKeyBesideASecretIsNamedUnlessItMayBeAPartOfOne() {
         assertThat(findings(changed("restapi:\n", "restapi:\n  colour: blue\n")))
-                .extracting(Finding::path)
+                .extracting(Diagnostic::path)
                 .containsExactly("restapi.colour");
         assertThat(findings(ShelfConfiguration.COMPLETE + "ctl: {keyfile_password: open,sesame}\n"))
                 .singleElement()
@@ -344,7 +344,7 @@ class ValidatorTest {
     @Test
     void whatIsMissingIsNamedWithItsVariable() {
         assertThat(findings("shelf: {host: x}\n"))
-                .extracting(Finding::path)
+                .extracting(Diagnostic::path)
                 .contains("scope", "name", "restapi.listen", "postgresql.data_dir");
         assertThat(findings("shelf: {host: x}\n"))
                 .anySatisfy(f -> assertThat(f.text()).contains("PATRONI_SCOPE"));
@@ -376,7 +376,7 @@ class ValidatorTest {
                                 changed(
                                         "name: node1",
                                         "name: __patroni_strict_sync_replica_placeholder__")))
-                .extracting(Finding::severity)
+                .extracting(Diagnostic::severity)
                 .containsExactly(Severity.REFUSED);
     }
 
@@ -384,7 +384,7 @@ class ValidatorTest {
     void aNameWithWhiteSpaceAroundItIsRefused() {
         for (String name : List.of("'node1 '", "' node1'", "\"node1\\n\"")) {
             assertThat(findings(changed("name: node1", "name: " + name)))
-                    .extracting(Finding::severity)
+                    .extracting(Diagnostic::severity)
                     .contains(Severity.REFUSED);
         }
     }
@@ -410,7 +410,7 @@ class ValidatorTest {
 
         assertThat(findings(changed("  dcs:\n", "  dcs:\n" + own)))
                 .filteredOn(finding -> finding.text().contains("would exceed"))
-                .extracting(Finding::severity)
+                .extracting(Diagnostic::severity)
                 .containsExactly(Severity.INVALID);
     }
 }

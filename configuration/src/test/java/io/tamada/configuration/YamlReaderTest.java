@@ -61,7 +61,7 @@ class YamlReaderTest {
         assertThat(findings.all())
                 .singleElement()
                 .satisfies(finding -> {
-                    assertThat(finding.severity()).isEqualTo(Finding.Severity.REFUSED);
+                    assertThat(finding.severity()).isEqualTo(Diagnostic.Severity.REFUSED);
                     assertThat(finding.toString())
                             .startsWith("f.yml:3:")
                             .contains("not valid YAML")
@@ -119,7 +119,7 @@ class YamlReaderTest {
         }
         YamlReader.mapping("bomb", bomb.toString(), findings);
 
-        assertThat(findings.of(Finding.Severity.REFUSED)).hasSize(2);
+        assertThat(findings.of(Diagnostic.Severity.REFUSED)).hasSize(2);
     }
 
     /// Whatever is done to a valid file, interpreted it ends in values or in findings with a place,
@@ -187,8 +187,8 @@ class YamlReaderTest {
         YamlReader.mapping(
                 "f", "a: &a [" + "x,".repeat(999) + "]\nb: [" + "*a,".repeat(100) + "]", findings);
 
-        assertThat(findings.of(Finding.Severity.REFUSED))
-                .extracting(Finding::text)
+        assertThat(findings.of(Diagnostic.Severity.REFUSED))
+                .extracting(Diagnostic::text)
                 .containsExactly(
                         "nested too deeply; the limit is 50 levels",
                         "a line is too long; the limit is 500000 characters",

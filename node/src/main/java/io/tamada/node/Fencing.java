@@ -1,13 +1,12 @@
 package io.tamada.node;
 
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.port.Watchdog;
-import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.node.doctor.FencingCheck;
 import io.tamada.pg.PostgresSettings;
@@ -15,8 +14,6 @@ import io.tamada.pg.guard.LeaseGuard;
 import io.tamada.pg.guard.internal.MachineWatchdog;
 import io.tamada.pg.guard.internal.WatchdogSettings;
 import java.io.IOException;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -43,9 +40,12 @@ final class Fencing {
                 new MachineWatchdog(watchdogSettings(local), postgres.dataDir(), time);
         LeaseGuard guard =
                 LeaseGuard.start(
-                        guardMode(local), postgres.dataDir(), postgres.serverProgram(), time);
+                        FencingCheck.guardMode(local),
+                        postgres.dataDir(),
+                        postgres.serverProgram(),
+                        time);
         Fencing fencing = new Fencing(guard, watchdog, local);
-        Optional<Finding> refusal = FencingCheck.refusal(local, guard.failure());
+        Optional<Diagnostic> refusal = FencingCheck.refusal(local, guard.failure());
         if (refusal.isPresent()) {
             fencing.asOne().close();
             throw new NodeException(refusal.get().toString());
@@ -66,7 +66,7 @@ final class Fencing {
     /// Refuses a configuration that takes away the only fencing, or could leave nobody able to
     /// lead. While another member leads, this one may become unable to, and reports that.
     void checkReload(LocalConfiguration local, HaStatus status) throws IOException {
-        Optional<Finding> refusal = FencingCheck.refusal(local, guard.failure());
+        Optional<Diagnostic> refusal = FencingCheck.refusal(local, guard.failure());
         if (refusal.isPresent() && FencingCheck.refusal(applied, guard.failure()).isEmpty()) {
             throw new IOException(refusal.get().toString());
         }
@@ -89,18 +89,5 @@ final class Fencing {
 
     private static WatchdogSettings watchdogSettings(LocalConfiguration local) {
         return WatchdogSettings.of(local.document().section("watchdog"));
-    }
-
-    private static LeaseGuard.Mode guardMode(LocalConfiguration local) {
-        String word =
-                Objects.toString(
-                                local.document().at("lease_guard"),
-                                AgentKeys.LEASE_GUARD.defaultValue())
-                        .toLowerCase(Locale.ROOT);
-        return switch (word) {
-            case "off", "false", "disabled" -> LeaseGuard.Mode.OFF;
-            case "required", "require" -> LeaseGuard.Mode.REQUIRED;
-            default -> LeaseGuard.Mode.ON;
-        };
     }
 }

@@ -1,7 +1,7 @@
 package io.tamada.node;
 
 import io.tamada.configuration.ConfigurationReader;
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.HaListener;
 import io.tamada.ha.dcs.DcsProviders;
@@ -124,7 +124,7 @@ public final class NodeBuilder {
                         : ConfigurationReader.of(
                                 () -> Objects.requireNonNull(given.get()), environment, backends);
         LocalConfiguration configuration = reader.read();
-        List<Finding> warnings = NodeChecks.beforeStart(configuration, environment);
+        List<Diagnostic> warnings = NodeChecks.beforeStart(configuration, environment);
         Listeners all = new Listeners();
         listeners.forEach(all::add);
         try {

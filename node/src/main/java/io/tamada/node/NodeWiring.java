@@ -22,6 +22,7 @@ import io.tamada.ha.port.internal.ServerListener;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.node.doctor.PeriodicChecks;
 import io.tamada.node.internal.LiveSettings;
 import io.tamada.node.internal.NodeHost;
 import io.tamada.node.internal.PeerClients;
@@ -66,8 +67,7 @@ final class NodeWiring {
     private final NodeHost host;
     private final TimeSource time = new SystemTime();
     private final ReloadAlarm reloadAlarm = new ReloadAlarm();
-    private final CertificateAlarms certificates =
-            new CertificateAlarms(time, PlatformThreads.pool("certificates"));
+    private final PeriodicChecks checks = new PeriodicChecks(time);
 
     /// Null until the agent exists.
     private volatile @Nullable Rehearsals rehearsals;
@@ -387,7 +387,7 @@ final class NodeWiring {
     private List<Problem> problems(LocalConfiguration local, @Nullable Poolers poolers) {
         List<Problem> all = new ArrayList<>(SamplePasswords.problems(local));
         all.addAll(reloadAlarm.problems());
-        all.addAll(certificates.problems(local));
+        all.addAll(checks.findings(local));
         Rehearsals rehearsed = rehearsals;
         if (rehearsed != null) {
             all.addAll(rehearsed.findings());

@@ -2,7 +2,7 @@ package io.tamada.node;
 
 import io.tamada.citus.Citus;
 import io.tamada.configuration.ConfigurationReader;
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.HaAgent;
@@ -308,9 +308,9 @@ final class RunningNode implements HostProgram {
 
     private LocalConfiguration read() throws NodeException {
         LocalConfiguration next = reader.read();
-        for (Finding finding : next.findings()) {
+        for (Diagnostic finding : next.findings()) {
             LOG.log(
-                    finding.severity() == Finding.Severity.REFUSED
+                    finding.severity() == Diagnostic.Severity.REFUSED
                             ? System.Logger.Level.ERROR
                             : System.Logger.Level.WARNING,
                     finding.toString());

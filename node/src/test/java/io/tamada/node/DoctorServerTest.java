@@ -20,7 +20,7 @@ class DoctorServerTest {
 
     private static final String HBA =
             """
-            local all all trust
+            local all postgres trust
             host replication repl 127.0.0.0/8 scram-sha-256
             host all all 127.0.0.0/8 scram-sha-256
             """;
@@ -40,7 +40,12 @@ class DoctorServerTest {
             server.query("ALTER ROLE postgres PASSWORD 'open-sesame-super'");
             server.query("CREATE ROLE repl LOGIN REPLICATION PASSWORD 'open-sesame-repl'");
             admit(server, HBA);
-            assertThat(own(server)).as("a healthy server").isEmpty();
+            assertThat(own(server))
+                    .as("a healthy server")
+                    .singleElement()
+                    .asString()
+                    .startsWith(Practice.NOTE)
+                    .contains("WAL is not archived");
             assertThat(leader(server)).as("a healthy leader").isEmpty();
 
             server.query("ALTER ROLE repl PASSWORD 'other'");
@@ -64,7 +69,7 @@ class DoctorServerTest {
             names(leader(server), "cannot connect to the leader node2 as user repl", "pg_hba");
             admit(server, HBA);
             Files.writeString(server.data.resolve("pg_hba.conf"), HBA + "host all all nonsense\n");
-            names(own(server), "the server's pg_hba.conf, line 4", "correct the line");
+            names(own(server), "pg_hba.conf line 4", "correct the line");
             admit(server, HBA);
 
             server.query("ALTER SYSTEM SET full_page_writes = off");
@@ -75,8 +80,16 @@ class DoctorServerTest {
 
             server.query("CREATE ROLE other SUPERUSER LOGIN");
             server.query("ALTER ROLE postgres PASSWORD 'other'");
+            long before = refusals();
             names(own(server), "as user postgres:", "correct the password");
+            assertThat(refusals() - before).as("failed logins").isEqualTo(1);
         }
+    }
+
+    private long refusals() throws IOException {
+        return Files.readAllLines(directory.resolve("log")).stream()
+                .filter(line -> line.contains("password authentication failed"))
+                .count();
     }
 
     private static void admit(PlainServer server, String lines)

@@ -88,6 +88,35 @@ class DoctorTest {
     }
 
     @Test
+    void aCommandIsSplitAsTheAgentSplitsIt() throws IOException {
+        Practice practice = new Practice(directory.resolve("quoted"));
+        practice.script("on start.sh", "true\n");
+        practice.edit(
+                "  pgpass:",
+                "  callbacks: {on_start: '\"%1$s/on start.sh\" now', on_stop: '%1$s/on\\ start.sh'}\n  pgpass:"
+                        .formatted(practice.programs));
+
+        assertThat(practice.examine()).isEmpty();
+    }
+
+    @Test
+    void theOldestSupportedVersionIsNoProblem() throws IOException {
+        Practice practice = new Practice(directory.resolve("oldest"));
+        practice.fillData();
+        for (String name : List.of("postgres", "pg_ctl", "initdb", "pg_basebackup", "pg_rewind")) {
+            practice.program(name, "9.6.24");
+        }
+        Files.delete(practice.programs.resolve("pg_controldata"));
+        Files.writeString(practice.data.resolve("PG_VERSION"), "9.6\n");
+        Files.move(practice.data.resolve("pg_wal"), practice.data.resolve("pg_xlog"));
+
+        assertThat(practice.examine())
+                .singleElement()
+                .asString()
+                .contains("pg_controldata were not found");
+    }
+
+    @Test
     void theCodeTellsWarningsFromProblems() throws IOException {
         Practice warned = new Practice(directory.resolve("warned"));
         warned.yaml += "lease_guard: off\nwatchdog: {mode: off}\n";
@@ -218,7 +247,7 @@ class DoctorTest {
                     practice.yaml += "lease_guard: required\nwatchdog: {device: /dev/null}\n";
                 });
         fault("log.dir", p -> p.yaml += "log: {dir: " + p.home + "/logs}\n");
-        fault("pgpass is not writable", edit("/pgpass", "/none-such/pgpass"));
+        fault("pgpass is not writable", p -> Files.createDirectory(p.home.resolve("pgpass")));
         fault(
                 "contains passwords and is world-readable",
                 practice -> {
@@ -235,7 +264,7 @@ class DoctorTest {
                 p -> Files.delete(p.programs.resolve("pg_rewind")));
         fault("pg_rewind is version 14", p -> p.program("pg_rewind", "14.9"));
         fault("pg_basebackup is version 16", p -> p.program("pg_basebackup", "16.1"));
-        fault("postgres is PostgreSQL 11", p -> p.program("postgres", "11.22"));
+        fault("postgres is PostgreSQL 99", p -> p.program("postgres", "99.1"));
         fault("did not report a PostgreSQL version", p -> p.script("postgres", "exit 1\n"));
         fault(
                 "callbacks.on_start: '/none/such' was not found",

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.configuration.ConfigurationReader;
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ClusterSettings;
@@ -83,9 +83,9 @@ class MissingGuardTest {
                 .read();
     }
 
-    private static List<Finding> refusals(LocalConfiguration local) {
+    private static List<Diagnostic> refusals(LocalConfiguration local) {
         return NodeChecks.validate(local, Map.of(), false).stream()
-                .filter(found -> found.severity() == Finding.Severity.REFUSED)
+                .filter(found -> found.severity() == Diagnostic.Severity.REFUSED)
                 .toList();
     }
 

@@ -3,7 +3,7 @@ package io.tamada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.configuration.ConfigurationReader;
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.testkit.internal.ShelfConfiguration;
@@ -43,7 +43,7 @@ class OpenPortsTest {
     void anOpenRaftPortIsRefused(String section, boolean open) {
         assertThat(
                         read("raft: {" + section + "}").findings().stream()
-                                .filter(found -> found.severity() == Finding.Severity.REFUSED)
+                                .filter(found -> found.severity() == Diagnostic.Severity.REFUSED)
                                 .anyMatch(found -> found.path().equals("raft.password")))
                 .isEqualTo(open);
     }

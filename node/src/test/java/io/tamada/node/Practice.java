@@ -152,6 +152,8 @@ final class Practice implements Machine {
         yaml = yaml.replace(from, to);
     }
 
+    static final String NOTE = "{severity=note";
+
     /// What the doctor says: each finding's text with its reason and remedy.
     List<String> examine() throws IOException {
         if (!Files.exists(file)) {
@@ -173,6 +175,7 @@ final class Practice implements Machine {
             out = report.json();
             assertThat(Json.parse(out))
                     .asInstanceOf(InstanceOfAssertFactories.LIST)
+                    .filteredOn(each -> !each.toString().startsWith(NOTE))
                     .hasSize(report.problems() + report.warnings());
             assertThat(report.problems() > 0).isEqualTo(code == 1);
         } catch (InterruptedException e) {

@@ -3,7 +3,7 @@ package io.tamada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.configuration.ConfigurationReader;
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.node.internal.NodeChecks;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ class StoredKeysTest {
 
         assertThat(NodeChecks.validate(local, Map.of(), false))
                 .filteredOn(found -> found.toString().contains("standby_cluster.sslmode: unknown"))
-                .extracting(Finding::severity)
-                .containsExactly(Finding.Severity.NOTICE);
+                .extracting(Diagnostic::severity)
+                .containsExactly(Diagnostic.Severity.NOTICE);
     }
 }

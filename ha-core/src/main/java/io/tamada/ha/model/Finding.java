@@ -11,21 +11,33 @@ import org.jspecify.annotations.Nullable;
 /// @param subject the member, setting or other thing that it is about; empty for the member or
 ///   cluster that was checked
 /// @param message what is wrong, with the real error
+/// @param consequence why it matters; empty if the message says it
 /// @param remedy what to do; empty if there is nothing to do, or if the message says it
 public record Finding(
-        AlarmCode code, Severity severity, String subject, String message, String remedy)
+        AlarmCode code,
+        Severity severity,
+        String subject,
+        String message,
+        String consequence,
+        String remedy)
         implements Problem {
+
+    /// Creates a finding whose message says why it matters.
+    public Finding(
+            AlarmCode code, Severity severity, String subject, String message, String remedy) {
+        this(code, severity, subject, message, "", remedy);
+    }
 
     /// Returns this finding about the given subject.
     @Override
     public Finding about(String other) {
-        return new Finding(code, severity, other, message, remedy);
+        return new Finding(code, severity, other, message, consequence, remedy);
     }
 
     /// Returns this finding with the given severity.
     @Override
     public Finding as(Severity other) {
-        return new Finding(code, other, subject, message, remedy);
+        return new Finding(code, other, subject, message, consequence, remedy);
     }
 
     public boolean isCritical() {
@@ -35,7 +47,11 @@ public record Finding(
     /// Returns the message and the remedy as one sentence.
     @Override
     public String text() {
-        return text(message, remedy);
+        return text(explained(), remedy);
+    }
+
+    private String explained() {
+        return consequence.isEmpty() ? message : message + ", so " + consequence;
     }
 
     static String text(String message, String remedy) {
@@ -45,6 +61,6 @@ public record Finding(
     /// Returns this finding as an alarm that began at the given time, which is null if unknown.
     @Override
     public Alarm since(@Nullable Instant time) {
-        return new Alarm(code.id(), severity, time, message, remedy);
+        return new Alarm(code.id(), severity, time, explained(), remedy);
     }
 }

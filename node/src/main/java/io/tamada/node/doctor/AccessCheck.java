@@ -2,15 +2,16 @@ package io.tamada.node.doctor;
 
 import io.tamada.configuration.HostPort;
 import io.tamada.dcs.identity.HostNames;
-import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberRole;
-import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.hba.HbaRules;
-import io.tamada.pg.hba.InitialRules;
+import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.settings.BootstrapSettings;
 import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.pg.sql.LibpqDefaults;
+import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// Checks that the current or future `pg_hba.conf` allows the agent to connect, and the other
 /// members to replicate and to run `pg_rewind`.
 final class AccessCheck implements Check {
-
-    private static final String NAME = "pg_hba";
 
     /// The purpose of a connection, and the consequence if it is rejected.
     private enum Purpose {
@@ -51,44 +50,42 @@ final class AccessCheck implements Check {
     }
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) {
-        List<Diagnosis> found = new ArrayList<>();
+    public List<Finding> examine(DiagnosticContext context) {
+        List<Finding> found = new ArrayList<>();
         password(context, "replication", found);
         password(context, "superuser", found);
-        Source source = source(context);
-        if (source == null) {
+        ServerSettings settings = context.settings();
+        Source source = settings == null ? null : source(context, settings);
+        if (settings == null || source == null) {
             return found;
         }
         HbaRules rules = HbaRules.of(source.lines());
         rules.wrong()
                 .forEach(line ->
                         found.add(
-                                Diagnosis.problem(
-                                        NAME,
+                                Topic.PG_HBA.problem(
                                         source.name() + ": '" + line + "' is not a valid entry",
                                         "PostgreSQL does not start with an invalid entry, and a running server keeps its previous rules",
                                         "use the format: host replication USER ADDRESS/LENGTH METHOD")));
         rules.openToAll()
                 .forEach(line ->
                         found.add(
-                                Diagnosis.warning(
-                                        NAME,
+                                Topic.PG_HBA.warning(
                                         source.name() + ": '" + line + "'",
                                         "any client that reaches the port can connect without a password",
                                         "restrict the entry to the network of the members, and use the method scram-sha-256")));
-        Server own = ServerCheck.own(context);
-        if (own != null && !source.admitsAgent() && !agentUsesSocket(context)) {
+        LoginRehearsal logins = new LoginRehearsal(settings);
+        ServerAddress own = logins.localTcpAddress();
+        if (!logins.usesSocket(source.lines())
+                && !source.admitsAgent()
+                && !own.host().startsWith("/")) {
             String host = own.host().equals("localhost") ? "127.0.0.1" : own.host();
-            connection(context, source, rules, host, "superuser", Purpose.MANAGE, found);
+            connection(source, rules, host, settings.superuser, Purpose.MANAGE, found);
         }
         for (String host : hosts(context)) {
-            connection(context, source, rules, host, "replication", Purpose.STREAM, found);
-            if (context.isOn(PostgresKeys.USE_PG_REWIND)) {
-                String role =
-                        context.text("postgresql", "authentication", "rewind", "username") == null
-                                ? "superuser"
-                                : "rewind";
-                connection(context, source, rules, host, role, Purpose.REWIND, found);
+            connection(source, rules, host, settings.replication, Purpose.STREAM, found);
+            if (settings.useRewind) {
+                connection(source, rules, host, logins.rewindRole(), Purpose.REWIND, found);
             }
         }
         return found;
@@ -97,31 +94,10 @@ final class AccessCheck implements Check {
     /// @param admitsAgent whether the bootstrap adds the entry that the agent needs
     private record Source(String name, List<String> lines, boolean admitsAgent) {}
 
-    static boolean agentUsesSocket(DiagnosticContext context) {
-        if (context.isOn(PostgresKeys.USE_UNIX_SOCKET)) {
-            return true;
-        }
-        Source source = source(context);
-        return source != null
-                && context.text("postgresql", "authentication", "superuser", "password") == null
-                && InitialRules.keepAgentOnSocket(source.lines());
-    }
-
     /// Returns the configured entries, else those in the existing file, else those of a new
     /// cluster. Returns null if they cannot be determined.
-    private static @Nullable Source source(DiagnosticContext context) {
+    private static @Nullable Source source(DiagnosticContext context, ServerSettings settings) {
         if (DiagnosticContext.text(context.postgresql(), "parameters", "hba_file") != null) {
-            return null;
-        }
-        ServerSettings settings;
-        try {
-            settings =
-                    ServerSettings.of(
-                            context.local().scope(),
-                            context.local().name(),
-                            context.postgresql(),
-                            ConfigDocument.EMPTY);
-        } catch (IllegalArgumentException _) {
             return null;
         }
         // The other members log in to the primary.
@@ -166,12 +142,11 @@ final class AccessCheck implements Check {
         return hosts;
     }
 
-    private static void password(DiagnosticContext context, String role, List<Diagnosis> found) {
+    private static void password(DiagnosticContext context, String role, List<Finding> found) {
         String empty = "";
         if (empty.equals(context.text("postgresql", "authentication", role, "password"))) {
             found.add(
-                    Diagnosis.warning(
-                            NAME,
+                    Topic.PG_HBA.warning(
                             context.named("postgresql", "authentication", role, "password")
                                     + ": is empty",
                             "PostgreSQL never accepts an empty password",
@@ -180,24 +155,21 @@ final class AccessCheck implements Check {
     }
 
     private static void connection(
-            DiagnosticContext context,
             Source source,
             HbaRules rules,
             String host,
-            String role,
+            Credentials role,
             Purpose purpose,
-            List<Diagnosis> found) {
-        String user = context.user(role);
+            List<Finding> found) {
+        String user = role.usernameOrSystemUser();
         String caller = "user " + user + " from " + host;
         String aim = " to " + purpose.verb;
-        boolean noTls =
-                "disable".equals(context.text("postgresql", "authentication", role, "sslmode"));
+        boolean noTls = "disable".equals(role.tls().get("sslmode"));
         String problem =
                 switch (rules.asks(purpose.database, user, host, noTls)) {
                     case ADMITTED -> null;
                     case PASSWORD ->
-                            context.text("postgresql", "authentication", role, "password") == null
-                                            && !LibpqDefaults.mayHavePassword(user)
+                            role.password() == null && !LibpqDefaults.mayHavePassword(user)
                                     ? "requires a password for "
                                             + caller
                                             + aim
@@ -208,8 +180,7 @@ final class AccessCheck implements Check {
                 };
         if (problem != null) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.PG_HBA.problem(
                             source.name() + " " + problem,
                             purpose.without,
                             "add an entry such as: host %s %s %s scram-sha-256"

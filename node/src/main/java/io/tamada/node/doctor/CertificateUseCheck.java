@@ -7,6 +7,7 @@ import io.tamada.dcs.identity.CertificateScope.Purpose;
 import io.tamada.dcs.tls.PemFiles;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,14 +27,14 @@ final class CertificateUseCheck implements Check {
     private static final String SERVER_FILE = "postgresql.parameters.ssl_cert_file";
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) {
-        return flaws(context.local(), context.postgresql()).stream()
-                .map(flaw -> flaw.diagnosis("tls", context))
-                .toList();
+    public Due due() {
+        return Due.ON_LOAD;
     }
 
-    /// @param postgresql that section, with the dynamic configuration if it is known
-    static List<Flaw> flaws(LocalConfiguration local, ConfigDocument postgresql) {
+    @Override
+    public List<Finding> examine(DiagnosticContext context) {
+        LocalConfiguration local = context.local();
+        ConfigDocument postgresql = context.postgresql();
         Review review =
                 new Review(
                         local.document()
@@ -105,15 +106,15 @@ final class CertificateUseCheck implements Check {
         }
     }
 
-    /// Collects the flaws of a configuration. Settings are given by their dotted names.
-    private record Review(ConfigDocument settings, List<Flaw> found) {
+    /// Collects the findings of a configuration. Settings are given by their dotted names.
+    private record Review(ConfigDocument settings, List<Finding> found) {
 
         void purpose(String setting, Purpose purpose, Severity severity, String why) {
             if (read(setting).filter(scope -> !scope.allows(purpose)).isPresent()) {
                 found.add(
-                        new Flaw(
-                                setting,
+                        Topic.TLS.finding(
                                 severity,
+                                setting,
                                 "the certificate in %s lacks the extended key usage %s"
                                         .formatted(text(setting), purpose),
                                 why,
@@ -135,9 +136,9 @@ final class CertificateUseCheck implements Check {
             if (host != null
                     && read(setting).filter(scope -> !accepted.test(scope, host)).isPresent()) {
                 found.add(
-                        new Flaw(
-                                setting,
+                        Topic.TLS.finding(
                                 Severity.WARNING,
+                                setting,
                                 "the certificate in %s does not include the name %s from %s"
                                         .formatted(text(setting), host, address),
                                 why,

@@ -1,38 +1,37 @@
 package io.tamada.node.doctor;
 
-import io.tamada.configuration.Finding;
-import io.tamada.configuration.Finding.Severity;
+import io.tamada.configuration.Diagnostic;
+import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.Finding;
 import java.util.List;
 
 /// Adds a reason and a fix to the findings of the validation and the preflight checks.
 final class ConfigurationCheck implements Check {
 
-    static final String NAME = "configuration";
-
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) {
+    public List<Finding> examine(DiagnosticContext context) {
         return explained(context.findings());
     }
 
-    static List<Diagnosis> explained(List<Finding> findings) {
+    static List<Finding> explained(List<Diagnostic> findings) {
         return findings.stream().map(ConfigurationCheck::explained).toList();
     }
 
-    static Diagnosis explained(Finding finding) {
+    static Finding explained(Diagnostic finding) {
         String text = finding.toString();
         int cut = text.indexOf("; ", finding.place().toString().length());
-        return new Diagnosis(
+        return Topic.CONFIGURATION.finding(
                 finding.severity() == Severity.NOTICE
                         ? Alarm.Severity.WARNING
                         : Alarm.Severity.CRITICAL,
-                NAME,
+                "",
                 cut < 0 ? text : text.substring(0, cut),
                 why(finding),
                 cut < 0 ? "correct the setting" : text.substring(cut + 2));
     }
 
-    private static String why(Finding finding) {
+    private static String why(Diagnostic finding) {
         return switch (finding.severity()) {
             case REFUSED -> "the agent does not start with this configuration";
             case INVALID -> "the agent starts, but does not behave as configured";

@@ -1,7 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.ha.model.ClusterView;
-import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.internal.Errors;
@@ -9,12 +9,13 @@ import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.internal.PostgresText;
+import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.OwnUser;
 import io.tamada.pg.rewind.DivergedWal;
 import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.PgVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -24,18 +25,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that a server can be started from the data directory, or initialized in it.
 final class DataDirectoryCheck implements Check {
 
-    private static final String NAME = "data directory";
-
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) throws InterruptedException {
-        List<Diagnosis> found = new ArrayList<>();
+    public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
+        List<Finding> found = new ArrayList<>();
         Path data = context.dataDir();
         if (unusable(data).isPresent()) {
             // It is among the findings, and explains whatever else would fail.
@@ -80,31 +78,19 @@ final class DataDirectoryCheck implements Check {
                         : "'%s' is a file; specify a directory".formatted(directory));
     }
 
-    private static void divergedWal(DiagnosticContext context, List<Diagnosis> found) {
-        String obstacle;
-        try {
-            obstacle =
-                    DivergedWal.obstacle(
-                            ServerSettings.of(
-                                    context.local().scope(),
-                                    context.local().name(),
-                                    context.postgresql(),
-                                    ConfigDocument.EMPTY));
-        } catch (IllegalArgumentException _) {
-            // The invalid setting is among the findings.
-            return;
-        }
+    private static void divergedWal(DiagnosticContext context, List<Finding> found) {
+        ServerSettings settings = context.settings();
+        String obstacle = settings == null ? null : DivergedWal.obstacle(settings);
         if (obstacle != null) {
             found.add(
-                    Diagnosis.warning(
-                            NAME,
+                    Topic.DATA_DIRECTORY.warning(
                             "there is no place for the WAL of lost commits: " + obstacle,
                             "after a failover that loses commits, this member is neither rewound nor cloned",
                             "set postgresql.keep_diverged_wal to a directory on a disk with free space"));
         }
     }
 
-    private static void access(DiagnosticContext context, Path data, List<Diagnosis> found) {
+    private static void access(DiagnosticContext context, Path data, List<Finding> found) {
         try {
             Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(data);
             if (permissions.contains(PosixFilePermission.GROUP_WRITE)
@@ -112,8 +98,7 @@ final class DataDirectoryCheck implements Check {
                     || permissions.contains(PosixFilePermission.OTHERS_WRITE)
                     || permissions.contains(PosixFilePermission.OTHERS_EXECUTE)) {
                 found.add(
-                        Diagnosis.problem(
-                                NAME,
+                        Topic.DATA_DIRECTORY.problem(
                                 context.named("postgresql", "data_dir")
                                         + ": other users have access to "
                                         + data,
@@ -124,55 +109,51 @@ final class DataDirectoryCheck implements Check {
             Object self = OwnUser.id();
             if (!owner.equals(self)) {
                 found.add(
-                        Diagnosis.problem(
-                                NAME,
+                        Topic.DATA_DIRECTORY.problem(
                                 data + " is owned by another user, UID " + owner,
                                 "PostgreSQL starts only as the owner of the data directory",
                                 "start the agent as that user, or change the owner"));
             }
         } catch (IOException | UnsupportedOperationException e) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.DATA_DIRECTORY.problem(
                             data + " is not accessible: " + Errors.text(e),
                             "PostgreSQL cannot start from it",
                             "make this user its owner"));
         }
     }
 
-    private static void structure(DiagnosticContext context, Path data, List<Diagnosis> found)
+    private static void structure(DiagnosticContext context, Path data, List<Finding> found)
             throws InterruptedException {
         if (!Files.isRegularFile(data.resolve("global/pg_control"))) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.DATA_DIRECTORY.problem(
                             data + " has PG_VERSION but no global/pg_control",
                             "the data directory is incomplete, so PostgreSQL cannot start from it",
                             "after pg_upgrade, set data_dir to the new directory; otherwise restore the file, or if another member leads and has all commits, run tamadactl reinit"));
         }
-        Path wal = data.resolve("pg_wal");
+        DataDirectory directory = new DataDirectory(data);
+        Path wal = directory.walDirectory();
         if (!Files.isDirectory(wal)) {
             boolean dangling = Files.exists(wal, LinkOption.NOFOLLOW_LINKS);
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.DATA_DIRECTORY.problem(
                             wal + (dangling ? " is a broken symbolic link" : " does not exist"),
                             "PostgreSQL cannot start without its WAL",
                             "mount the file system that holds the WAL, or restore it; never replace it with an empty directory"));
         }
         Programs programs = new Programs(context);
         Path server = programs.find("postgres");
-        OptionalInt version = server == null ? OptionalInt.empty() : programs.major(server);
-        String own = firstLine(data.resolve("PG_VERSION"));
-        if (version.isPresent() && !own.equals(Integer.toString(version.getAsInt()))) {
+        PgVersion version = server == null ? PgVersion.UNKNOWN : programs.version(server);
+        String own = directory.version().majorText();
+        if (version.isKnown() && !own.equals(version.majorText())) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.DATA_DIRECTORY.problem(
                             data
                                     + " was initialized by PostgreSQL "
                                     + own
                                     + ", but the executables are version "
-                                    + version.getAsInt(),
+                                    + version.majorText(),
                             "PostgreSQL starts only from a data directory of the same major version",
                             "set postgresql.bin_dir to the executables of version "
                                     + own
@@ -180,15 +161,7 @@ final class DataDirectoryCheck implements Check {
         }
     }
 
-    private static String firstLine(Path file) {
-        try {
-            return PostgresText.read(file).text().strip();
-        } catch (IOException e) {
-            return "";
-        }
-    }
-
-    private static void control(DiagnosticContext context, Path data, List<Diagnosis> found)
+    private static void control(DiagnosticContext context, Path data, List<Finding> found)
             throws InterruptedException {
         Path program = new Programs(context).find("pg_controldata");
         if (program == null || !Files.isRegularFile(data.resolve("global/pg_control"))) {
@@ -197,8 +170,7 @@ final class DataDirectoryCheck implements Check {
         CommandResult result = ControlFile.describe(new CommandRunner(), program.toString(), data);
         if (!result.succeeded()) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.DATA_DIRECTORY.problem(
                             result.problem("pg_controldata " + data),
                             "the state of the data directory is unknown, so PostgreSQL cannot be started from it",
                             "check the output of pg_controldata; restore from a backup, or empty the directory"));
@@ -206,8 +178,7 @@ final class DataDirectoryCheck implements Check {
         }
         if (result.out().contains("WARNING: Calculated CRC checksum does not match")) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.DATA_DIRECTORY.problem(
                             data + ": the checksum of global/pg_control does not match",
                             "the file is corrupt or from another version, so PostgreSQL does not start",
                             "restore from a backup, or empty the directory so that it is cloned again"));
@@ -218,8 +189,7 @@ final class DataDirectoryCheck implements Check {
         boolean checksums = !"0".equals(values.getOrDefault("Data page checksum version", "0"));
         if (context.isOn(PostgresKeys.USE_PG_REWIND) && !hints && !checksums) {
             found.add(
-                    Diagnosis.warning(
-                            "rewind",
+                    Topic.REWIND.warning(
                             data + " has neither data checksums nor wal_log_hints",
                             "pg_rewind requires one of them, so a former primary must be reinitialized",
                             "set wal_log_hints to on in the dynamic configuration and restart PostgreSQL, or run pg_checksums --enable while it is stopped"));
@@ -227,13 +197,12 @@ final class DataDirectoryCheck implements Check {
     }
 
     private static void identity(
-            DiagnosticContext context, @Nullable String own, List<Diagnosis> found) {
+            DiagnosticContext context, @Nullable String own, List<Finding> found) {
         ClusterView view = context.view();
         SystemId cluster = view == null ? null : view.systemId();
         if (cluster != null && own != null && !own.equals(cluster.value())) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.DATA_DIRECTORY.problem(
                             context.dataDir()
                                     + " belongs to a different cluster: its system identifier is "
                                     + own
@@ -248,7 +217,7 @@ final class DataDirectoryCheck implements Check {
 
     /// Checks a directory without data for unrelated files. The manager knows which files belong to
     /// PostgreSQL.
-    private static void foreign(DiagnosticContext context, List<Diagnosis> found)
+    private static void foreign(DiagnosticContext context, List<Finding> found)
             throws InterruptedException {
         try {
             PostgresSettings settings =
@@ -262,8 +231,7 @@ final class DataDirectoryCheck implements Check {
                 if (problem != null) {
                     int cut = problem.indexOf(": ");
                     found.add(
-                            Diagnosis.problem(
-                                    NAME,
+                            Topic.DATA_DIRECTORY.problem(
                                     cut < 0 ? problem : problem.substring(0, cut),
                                     "the agent does not start, because it never deletes files that do not belong to PostgreSQL",
                                     cut < 0
@@ -273,8 +241,7 @@ final class DataDirectoryCheck implements Check {
             }
         } catch (IllegalArgumentException e) {
             found.add(
-                    Diagnosis.problem(
-                            ConfigurationCheck.NAME,
+                    Topic.CONFIGURATION.problem(
                             Errors.text(e),
                             "the agent does not start with this configuration",
                             "correct the setting"));
@@ -282,7 +249,7 @@ final class DataDirectoryCheck implements Check {
     }
 
     /// Warns if the cluster does not exist and this member cannot bootstrap it.
-    private static void bootstrap(DiagnosticContext context, List<Diagnosis> found) {
+    private static void bootstrap(DiagnosticContext context, List<Finding> found) {
         ClusterView view = context.view();
         boolean noCluster =
                 view != null
@@ -290,8 +257,7 @@ final class DataDirectoryCheck implements Check {
                         && view.members().isEmpty();
         if (noCluster && !context.hasData() && !context.local().mayInitialize()) {
             found.add(
-                    Diagnosis.warning(
-                            NAME,
+                    Topic.DATA_DIRECTORY.warning(
                             "the cluster "
                                     + context.local().scope()
                                     + " does not exist, and this member has no bootstrap section",
@@ -300,12 +266,11 @@ final class DataDirectoryCheck implements Check {
         }
     }
 
-    private static void customConf(DiagnosticContext context, List<Diagnosis> found) {
+    private static void customConf(DiagnosticContext context, List<Finding> found) {
         String file = DiagnosticContext.text(context.postgresql(), "custom_conf");
         if (file != null && !file.isBlank() && !Files.isReadable(Path.of(file))) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.DATA_DIRECTORY.problem(
                             "postgresql.custom_conf: '" + file + "' is not readable",
                             "postgresql.conf includes this file, so PostgreSQL does not start without it",
                             "create the file, or remove the setting"));

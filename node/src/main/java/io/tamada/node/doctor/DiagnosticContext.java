@@ -1,22 +1,23 @@
 package io.tamada.node.doctor;
 
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
-import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.Key;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.PostgresSettings;
+import io.tamada.node.internal.LiveSettings;
 import io.tamada.pg.settings.BootstrapSettings;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.settings.SettingsTree;
-import io.tamada.pg.source.LoginRehearsal;
+import io.tamada.pg.sql.ServerAddress;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +33,18 @@ import org.jspecify.annotations.Nullable;
 /// @param view the cluster state in the DCS; null if the DCS is unreachable
 public record DiagnosticContext(
         LocalConfiguration local,
-        List<Finding> findings,
+        List<Diagnostic> findings,
         Map<String, String> environment,
         Machine machine,
         TimeSource time,
         boolean serverRuns,
         @Nullable ClusterView view) {
+
+    /// Returns the context of the checks that need only the configuration.
+    static DiagnosticContext of(LocalConfiguration local, TimeSource time) {
+        return new DiagnosticContext(
+                local, List.of(), Map.of(), new LinuxMachine(), time, false, null);
+    }
 
     DiagnosticContext seeing(ClusterView seen) {
         return new DiagnosticContext(local, findings, environment, machine, time, serverRuns, seen);
@@ -56,16 +63,20 @@ public record DiagnosticContext(
 
     /// Returns the effective `postgresql` section: the local one merged over the dynamic one.
     ConfigDocument postgresql() {
-        return PostgresSettings.merge(
-                dynamic().section("postgresql"), local.document().section("postgresql"));
+        return new LiveSettings(local).section(cluster());
     }
 
-    /// @throws SQLException if the settings allow no login
-    LoginRehearsal logins() throws SQLException {
+    /// Returns the settings as the agent reads them; null if they are invalid, which has been
+    /// reported.
+    @Nullable ServerSettings settings() {
         try {
-            return new LoginRehearsal(local.scope(), local.name(), postgresql());
-        } catch (IllegalArgumentException e) {
-            throw new SQLException(Errors.text(e), e);
+            return ServerSettings.of(
+                    local.scope(),
+                    local.name(),
+                    postgresql(),
+                    local.document().section("bootstrap"));
+        } catch (IllegalArgumentException _) {
+            return null;
         }
     }
 
@@ -84,6 +95,19 @@ public record DiagnosticContext(
     /// Returns the name of a setting and the location where it is set.
     String named(String... path) {
         return String.join(".", path) + " (" + local.placeOf(path) + ")";
+    }
+
+    /// Begins the message with the setting that a finding is about, and its place.
+    Finding located(Finding found) {
+        return found.subject().isEmpty()
+                ? found
+                : new Finding(
+                        found.code(),
+                        found.severity(),
+                        found.subject(),
+                        named(found.subject().split("\\.", -1)) + ": " + found.message(),
+                        found.consequence(),
+                        found.remedy());
     }
 
     /// Returns null if the section is invalid, which has been reported.
@@ -105,10 +129,10 @@ public record DiagnosticContext(
         return java.nio.file.Files.isRegularFile(dataDir().resolve("PG_VERSION"));
     }
 
-    /// Returns the user name for `superuser`, `replication` or `rewind`.
-    String user(String role) {
-        String user = text("postgresql", "authentication", role, "username");
-        return user == null ? "postgres" : user;
+    /// Returns the published address of a member's server; null if it has none.
+    static @Nullable ServerAddress address(@Nullable MemberStatus member) {
+        String url = member == null ? null : member.connUrl();
+        return url == null ? null : ServerAddress.ofUrl(url);
     }
 
     /// Returns the other members' hosts from the DCS, else from the section of the embedded DCS.
@@ -119,17 +143,17 @@ public record DiagnosticContext(
             seen.members()
                     .values()
                     .forEach(member -> {
-                        Server server = Server.of(member.connUrl());
+                        ServerAddress server = address(member);
                         if (server != null && !member.name().equals(local.name())) {
-                            hosts.add(server.host());
+                            hosts.addAll(server.hosts());
                         }
                     });
         }
-        return hosts.isEmpty() ? partnerHosts(local) : hosts;
+        return hosts.isEmpty() ? partnerHosts() : hosts;
     }
 
     /// Returns the hosts in the section of the embedded DCS.
-    static Set<String> partnerHosts(LocalConfiguration local) {
+    private Set<String> partnerHosts() {
         Set<String> hosts = new LinkedHashSet<>();
         local.storePeers()
                 .forEach(partner ->

@@ -1,47 +1,66 @@
 package io.tamada.node.doctor;
 
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.ReadResult;
+import io.tamada.ha.model.Finding;
+import io.tamada.ha.time.SystemTime;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Runs read-only checks of the host and the configuration before anything is started.
+/// The list of a member's checks. `tamada doctor` runs it once, and the agent runs those that are
+/// [due][Check#due]. The checks of a running server are listed in
+/// [io.tamada.pg.health.ServerChecks].
 public final class Doctor {
 
-    private static final List<Check> CHECKS =
-            List.of(
-                    new ConfigurationCheck(),
-                    new ProgramsCheck(),
-                    new DataDirectoryCheck(),
-                    new SecretsCheck(),
-                    new TlsCheck(),
-                    new CertificateUseCheck(),
-                    new RestAccessCheck(),
-                    new LoopbackCheck(),
-                    new TransitionCheck(),
-                    new AccessCheck(),
-                    new ReplicationCheck(),
-                    new ServerCheck(),
-                    new MembersCheck(),
-                    new VerdictCheck(),
-                    new FencingCheck(),
-                    new ResourceCheck());
+    private static List<Check> checks() {
+        return List.of(
+                new ConfigurationCheck(),
+                new ProgramsCheck(),
+                new DataDirectoryCheck(),
+                new SecretsCheck(),
+                new TlsCheck(),
+                new CertificateCheck(),
+                new CertificateUseCheck(),
+                new RestAccessCheck(),
+                new LoopbackCheck(),
+                new TransitionCheck(),
+                new AccessCheck(),
+                new ReplicationCheck(),
+                new ServerCheck(),
+                new MembersCheck(),
+                new VerdictCheck(),
+                new FencingCheck(),
+                new ResourceCheck());
+    }
 
     private Doctor() {}
 
+    static List<Check> checks(Check.Due due) {
+        return checks().stream().filter(check -> check.due() == due).toList();
+    }
+
+    static List<Finding> run(List<Check> checks, DiagnosticContext context)
+            throws InterruptedException {
+        List<Finding> found = new ArrayList<>();
+        for (Check check : checks) {
+            found.addAll(check.examine(context));
+        }
+        return found;
+    }
+
     /// Runs the checks of the data directory and the executables that can prevent a start. They
     /// need neither the DCS nor a server.
-    public static List<Finding> beforeStart(
+    public static List<Diagnostic> beforeStart(
             LocalConfiguration local, Path dataDir, Programs programs) {
         return Stream.concat(
                         DataDirectoryCheck.unusable(dataDir).stream()
                                 .map(text ->
-                                        new Finding(
-                                                Finding.Severity.REFUSED,
+                                        new Diagnostic(
+                                                Diagnostic.Severity.REFUSED,
                                                 local.placeOf("postgresql", "data_dir"),
                                                 "postgresql.data_dir",
                                                 text)),
@@ -51,45 +70,51 @@ public final class Doctor {
 
     /// Returns warnings about what would keep other hosts from connecting. They need neither the
     /// DCS nor a server, and prevent no start or reload.
-    public static List<Finding> notices(LocalConfiguration local) {
-        return Stream.of(
-                        LoopbackCheck.flaws(local, DiagnosticContext.partnerHosts(local)),
-                        CertificateUseCheck.flaws(local, local.document().section("postgresql")),
-                        RestAccessCheck.flaws(local))
-                .flatMap(List::stream)
-                .map(flaw -> flaw.notice(local))
-                .toList();
+    public static List<Diagnostic> notices(LocalConfiguration local) {
+        try {
+            return run(checks(Check.Due.ON_LOAD), DiagnosticContext.of(local, new SystemTime()))
+                    .stream()
+                    .map(found ->
+                            new Diagnostic(
+                                    Diagnostic.Severity.NOTICE,
+                                    local.placeOf(found.subject().split("\\.", -1)),
+                                    found.subject(),
+                                    found.text()))
+                    .toList();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return List.of();
+        }
     }
 
     /// Reads the DCS, then runs all other checks.
     ///
     /// @param context a context without a view
     /// @return the distinct findings; empty if there are none
-    public static List<Diagnosis> examine(DiagnosticContext context, DcsProviders providers)
+    public static List<Finding> examine(DiagnosticContext context, DcsProviders providers)
             throws InterruptedException {
         return examine(context, StoreProbe.to(context, providers));
     }
 
-    static List<Diagnosis> examine(DiagnosticContext context, StoreProbe probe)
+    static List<Finding> examine(DiagnosticContext context, StoreProbe probe)
             throws InterruptedException {
         DiagnosticContext seen =
                 probe.result() instanceof ReadResult.Seen(var view)
                         ? context.seeing(view)
                         : context;
-        List<Diagnosis> found = new ArrayList<>(new StoreCheck(probe).examine(seen));
-        for (Check check : CHECKS) {
-            found.addAll(check.examine(seen));
-        }
+        List<Finding> found = new ArrayList<>(new StoreCheck(probe).examine(seen));
+        found.addAll(run(checks(), seen));
         // Problems first, then in the order of the checks.
         return found.stream()
+                .map(seen::located)
                 .distinct()
-                .sorted(java.util.Comparator.comparing(Diagnosis::severity).reversed())
+                .sorted(java.util.Comparator.comparing(Finding::severity).reversed())
                 .toList();
     }
 
     /// Returns the findings for a configuration that is too broken for the other checks to run.
-    public static List<Diagnosis> refused(LocalConfiguration local) {
-        List<Diagnosis> found = new ArrayList<>(ConfigurationCheck.explained(local.findings()));
+    public static List<Finding> refused(LocalConfiguration local) {
+        List<Finding> found = new ArrayList<>(ConfigurationCheck.explained(local.findings()));
         found.addAll(SecretsCheck.readableFiles(local));
         return found;
     }

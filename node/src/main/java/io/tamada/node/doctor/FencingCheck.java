@@ -1,11 +1,13 @@
 package io.tamada.node.doctor;
 
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.settings.AgentKeys;
+import io.tamada.pg.guard.LeaseGuard;
+import io.tamada.pg.guard.internal.WatchdogSettings;
 import io.tamada.pg.os.OwnUser;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,13 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// Checks the lease guard and the watchdog, which stop PostgreSQL when the agent cannot.
 public final class FencingCheck implements Check {
 
-    private static final Set<String> OFF = Set.of("off", "false", "disable", "disabled");
-    private static final Set<String> REQUIRED = Set.of("required", "require");
-
     FencingCheck() {}
 
     /// Tries the lease guard, and returns the refusal that the agent would start with.
-    public static Optional<Finding> beforeStart(LocalConfiguration local, Machine machine) {
+    public static Optional<Diagnostic> beforeStart(LocalConfiguration local, Machine machine) {
         return refusal(local, guardFailure(local, machine));
     }
 
@@ -37,7 +36,7 @@ public final class FencingCheck implements Check {
     /// Systems other than Linux have no guard, and are for development only.
     ///
     /// @param guardFailure why the lease guard cannot be started; null if it can, or is off
-    public static Optional<Finding> refusal(
+    public static Optional<Diagnostic> refusal(
             LocalConfiguration local, @Nullable String guardFailure) {
         if (guardFailure == null
                 || !System.getProperty("os.name", "").equals("Linux")
@@ -45,8 +44,8 @@ public final class FencingCheck implements Check {
             return Optional.empty();
         }
         return Optional.of(
-                new Finding(
-                        Finding.Severity.REFUSED,
+                new Diagnostic(
+                        Diagnostic.Severity.REFUSED,
                         local.placeOf("lease_guard"),
                         "lease_guard",
                         "there is no watchdog, and the lease guard cannot be started: "
@@ -55,7 +54,7 @@ public final class FencingCheck implements Check {
     }
 
     private static @Nullable String guardFailure(LocalConfiguration local, Machine machine) {
-        return OFF.contains(word(DiagnosticContext.text(local.document(), "lease_guard")))
+        return guardMode(local) == LeaseGuard.Mode.OFF
                 ? null
                 : machine.leaseGuardFailure(
                         Path.of(String.valueOf(local.document().at("postgresql", "data_dir")))
@@ -64,15 +63,10 @@ public final class FencingCheck implements Check {
     }
 
     private static boolean hasWatchdog(LocalConfiguration local) {
-        ConfigDocument section = local.document().section("watchdog");
-        Path device =
-                Path.of(
-                        Objects.requireNonNullElse(
-                                DiagnosticContext.text(section, "device"),
-                                AgentKeys.WATCHDOG_DEVICE.defaultValue()));
-        return !OFF.contains(word(DiagnosticContext.text(section, "mode")))
-                && Files.isWritable(device)
-                && !(OwnUser.isRoot() && isOnlyForRoot(device));
+        WatchdogSettings watchdog = watchdog(local);
+        return watchdog != null
+                && Files.isWritable(watchdog.device())
+                && !(OwnUser.isRoot() && isOnlyForRoot(watchdog.device()));
     }
 
     /// The agent never runs as root, but these checks may.
@@ -89,36 +83,55 @@ public final class FencingCheck implements Check {
     }
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) {
-        List<Diagnosis> found = new ArrayList<>();
+    public List<Finding> examine(DiagnosticContext context) {
+        List<Finding> found = new ArrayList<>();
         guard(context, found);
-        String mode = word(context.text("watchdog", "mode"));
-        if (OFF.contains(word(context.text("lease_guard"))) && !hasWatchdog(context.local())) {
+
+        if (guardMode(context.local()) == LeaseGuard.Mode.OFF && !hasWatchdog(context.local())) {
             found.add(
-                    Diagnosis.warning(
-                            "fencing",
+                    Topic.FENCING.warning(
                             "lease_guard is off and there is no watchdog, so this member leads without fencing",
                             "if the agent is killed or frozen, PostgreSQL keeps accepting writes after a failover (split-brain)",
                             "remove lease_guard: off, or set up a watchdog"));
         }
-        if (!OFF.contains(mode)) {
-            device(context, REQUIRED.contains(mode), found);
+        WatchdogSettings watchdog = watchdog(context.local());
+        if (watchdog != null) {
+            device(context, watchdog, found);
             margin(context, found);
         }
         return found;
     }
 
-    private static String word(@Nullable String text) {
-        return text == null ? "" : text.toLowerCase(Locale.ROOT);
+    public static LeaseGuard.Mode guardMode(LocalConfiguration local) {
+        String word =
+                Objects.toString(
+                                local.document().at("lease_guard"),
+                                AgentKeys.LEASE_GUARD.defaultValue())
+                        .toLowerCase(Locale.ROOT);
+        return switch (word) {
+            case "off", "false", "disabled" -> LeaseGuard.Mode.OFF;
+            case "required", "require" -> LeaseGuard.Mode.REQUIRED;
+            default -> LeaseGuard.Mode.ON;
+        };
     }
 
-    private static void guard(DiagnosticContext context, List<Diagnosis> found) {
-        String mode = word(context.text("lease_guard"));
+    /// Returns null if the watchdog is off, or if its section is invalid, which has been reported.
+    private static @Nullable WatchdogSettings watchdog(LocalConfiguration local) {
+        try {
+            WatchdogSettings settings = WatchdogSettings.of(local.document().section("watchdog"));
+            return settings.mode() == WatchdogSettings.Mode.OFF ? null : settings;
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
+    }
+
+    private static void guard(DiagnosticContext context, List<Finding> found) {
+
         String failure = guardFailure(context.local(), context.machine());
         if (failure == null) {
             return;
         }
-        Optional<Finding> refusal = refusal(context.local(), failure);
+        Optional<Diagnostic> refusal = refusal(context.local(), failure);
         if (refusal.isPresent()) {
             found.add(ConfigurationCheck.explained(refusal.get()));
             return;
@@ -127,22 +140,22 @@ public final class FencingCheck implements Check {
         String remedy =
                 "use a build for this architecture, put lease-guard on the PATH, or set -Dtamada.native.dir to a directory that is not mounted noexec";
         found.add(
-                REQUIRED.contains(mode)
-                        ? Diagnosis.problem(
-                                "lease guard",
+                guardMode(context.local()) == LeaseGuard.Mode.REQUIRED
+                        ? Topic.LEASE_GUARD.problem(
                                 what,
                                 "with lease_guard: required this member never becomes the leader",
                                 remedy)
-                        : Diagnosis.warning(
-                                "lease guard",
+                        : Topic.LEASE_GUARD.warning(
                                 what,
                                 "if the agent is killed or frozen, only a watchdog prevents split-brain",
                                 remedy));
     }
 
-    private static void device(DiagnosticContext context, boolean required, List<Diagnosis> found) {
+    private static void device(
+            DiagnosticContext context, WatchdogSettings watchdog, List<Finding> found) {
+        boolean required = watchdog.mode() == WatchdogSettings.Mode.REQUIRED;
         String given = context.text("watchdog", "device");
-        Path device = Path.of(given == null ? AgentKeys.WATCHDOG_DEVICE.defaultValue() : given);
+        Path device = watchdog.device();
         boolean there = Files.exists(device);
         if (there ? Files.isWritable(device) : !required && given == null) {
             return;
@@ -158,27 +171,24 @@ public final class FencingCheck implements Check {
                         : "load a driver (modprobe softdog), specify another device, or set watchdog.mode: off";
         found.add(
                 required
-                        ? Diagnosis.problem(
-                                "watchdog",
+                        ? Topic.WATCHDOG.problem(
                                 what,
                                 "with watchdog.mode: required this member never becomes the leader",
                                 remedy)
-                        : Diagnosis.warning(
-                                "watchdog",
+                        : Topic.WATCHDOG.warning(
                                 what,
                                 "the member runs without a watchdog, so a hung host is not reset",
                                 remedy));
     }
 
-    private static void margin(DiagnosticContext context, List<Diagnosis> found) {
+    private static void margin(DiagnosticContext context, List<Finding> found) {
         Duration ttl = context.cluster().timings().ttl();
         long set = Values.integer(context.text("watchdog", "safety_margin")).orElse(0);
         long given = set < 0 ? ttl.toSeconds() / 2 : set;
         long used = LeaseMargins.watchdog(ttl, given).toSeconds();
         if (used < given) {
             found.add(
-                    Diagnosis.warning(
-                            "watchdog",
+                    Topic.WATCHDOG.warning(
                             "%s: does not fit a ttl of %d s"
                                     .formatted(
                                             context.named("watchdog", "safety_margin"),

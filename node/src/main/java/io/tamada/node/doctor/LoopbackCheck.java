@@ -4,6 +4,7 @@ import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.dcs.identity.HostNames;
 import io.tamada.ha.model.Alarm.Severity;
+import io.tamada.ha.model.Finding;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,14 +24,14 @@ final class LoopbackCheck implements Check {
             String section, String listen, String published, String remedy, String server) {}
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) {
-        return flaws(context.local(), context.otherHosts()).stream()
-                .map(flaw -> flaw.diagnosis("addresses", context))
-                .toList();
+    public Due due() {
+        return Due.ON_LOAD;
     }
 
-    /// @param others the hosts of the other members, as far as they are known
-    static List<Flaw> flaws(LocalConfiguration local, Set<String> others) {
+    @Override
+    public List<Finding> examine(DiagnosticContext context) {
+        LocalConfiguration local = context.local();
+        Set<String> others = context.otherHosts();
         List<Port> ports = new ArrayList<>();
         local.storeListenSetting()
                 .map(key ->
@@ -43,10 +44,11 @@ final class LoopbackCheck implements Check {
                 .ifPresent(ports::add);
         ports.add(new Port("restapi", "listen", "connect_address", "listen", "the REST API"));
         ports.add(new Port("postgresql", "listen", "connect_address", "listen", "PostgreSQL"));
-        return ports.stream().flatMap(port -> flaw(local, port, others).stream()).toList();
+        return ports.stream().flatMap(port -> finding(local, port, others).stream()).toList();
     }
 
-    private static Optional<Flaw> flaw(LocalConfiguration local, Port port, Set<String> others) {
+    private static Optional<Finding> finding(
+            LocalConfiguration local, Port port, Set<String> others) {
         HostPort listen = address(local, port.section(), port.listen()).orElse(null);
         if (listen == null || listen.isWildcard()) {
             return Optional.empty();
@@ -64,9 +66,9 @@ final class LoopbackCheck implements Check {
                             .orElse(name);
             if (bound != null && !HostNames.isSingleHost(published, others)) {
                 return Optional.of(
-                        new Flaw(
-                                port.section() + "." + port.listen(),
+                        Topic.ADDRESSES.finding(
                                 others.isEmpty() ? Severity.WARNING : Severity.CRITICAL,
+                                port.section() + "." + port.listen(),
                                 "this host resolves '%s' to the loopback address %s"
                                         .formatted(name, bound.getHostAddress()),
                                 "other hosts cannot reach " + port.server() + " of this member",

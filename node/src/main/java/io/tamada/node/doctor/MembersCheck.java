@@ -2,12 +2,13 @@ package io.tamada.node.doctor;
 
 import io.tamada.dcs.peer.ClockSkew;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.Deadline;
+import io.tamada.node.internal.PeerClients;
 import io.tamada.rest.HttpPeerClient;
 import io.tamada.rest.PeerClock;
-import io.tamada.rest.PeerSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,14 +19,13 @@ import java.util.Map;
 /// Checks that the other members are reachable, and compares their clocks with the local clock.
 final class MembersCheck implements Check {
 
-    private static final String NAME = "members";
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) throws InterruptedException {
+    public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
         ClusterView view = context.view();
         List<Peer> others = new ArrayList<>();
-        List<Diagnosis> found = new ArrayList<>();
+        List<Finding> found = new ArrayList<>();
         if (view != null) {
             view.members()
                     .values()
@@ -39,11 +39,7 @@ final class MembersCheck implements Check {
         if (others.isEmpty()) {
             return found;
         }
-        try (HttpPeerClient client =
-                new HttpPeerClient(
-                        PeerSettings.of(
-                                context.local().document().section("ctl"),
-                                context.local().document().section("restapi")))) {
+        try (HttpPeerClient client = PeerClients.open(context.local())) {
             Instant before = context.time().wall();
             Map<MemberName, PeerClock> clocks =
                     client.clocks(others, Deadline.after(context.time(), TIMEOUT));
@@ -62,12 +58,11 @@ final class MembersCheck implements Check {
     }
 
     private static void compare(
-            Peer peer, PeerClock clock, Instant before, Instant after, List<Diagnosis> found) {
+            Peer peer, PeerClock clock, Instant before, Instant after, List<Finding> found) {
         switch (clock) {
             case PeerClock.Silent(String problem) ->
                     found.add(
-                            Diagnosis.warning(
-                                    NAME,
+                            Topic.MEMBERS.warning(
                                     "the REST API of "
                                             + peer.name()
                                             + " at "
@@ -84,8 +79,7 @@ final class MembersCheck implements Check {
                 Duration offset = ahead.compareTo(behind) > 0 ? ahead : behind;
                 if (offset.compareTo(ClockSkew.LIMIT) > 0) {
                     found.add(
-                            Diagnosis.warning(
-                                    "clock",
+                            Topic.CLOCK.warning(
                                     "the clock of "
                                             + peer.name()
                                             + " is "

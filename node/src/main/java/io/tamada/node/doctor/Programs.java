@@ -5,23 +5,18 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.PackagedBinaries;
+import io.tamada.pg.sql.PgVersion;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalInt;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Locates and runs the configured PostgreSQL executables.
 public final class Programs {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) (\\d+)(?:\\.(\\d+))?");
 
     private final ConfigDocument local;
     private final String searchPath;
@@ -60,21 +55,11 @@ public final class Programs {
                 .orElse(null);
     }
 
-    /// Returns the major version of an executable; empty if it cannot be run or prints no version.
-    OptionalInt major(Path program) throws InterruptedException {
-        Matcher version = VERSION.matcher(run(program, "--version").out());
-        if (!version.find()) {
-            return OptionalInt.empty();
-        }
-        int first = Integer.parseInt(version.group(1));
-        return OptionalInt.of(first);
-    }
-
-    CommandResult run(Path program, String... arguments) throws InterruptedException {
-        Command command =
-                Command.of(program.toString())
-                        .plus(java.util.List.of(arguments))
-                        .with(Map.of("LANG", "C", "LC_ALL", "C"));
-        return new CommandRunner().run(command, TIMEOUT);
+    /// Returns the version of an executable; unknown if it cannot be run or prints none.
+    PgVersion version(Path program) throws InterruptedException {
+        CommandResult result =
+                new CommandRunner()
+                        .run(Command.of(program.toString(), "--version"), Binaries.QUICK);
+        return result.succeeded() ? PgVersion.parse(result.out()) : PgVersion.UNKNOWN;
     }
 }

@@ -1,37 +1,36 @@
 package io.tamada.node.doctor;
 
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.limits.PostgresVersions;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.settings.PostgresKeys;
+import io.tamada.pg.settings.ShellWords;
+import io.tamada.pg.sql.PgVersion;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the PostgreSQL executables and the commands in the configuration.
 final class ProgramsCheck implements Check {
 
-    private static final String NAME = "programs";
-    private static final int OLDEST = 12;
-
     /// The other executables are needed only to create or repair a data directory.
     private static final List<String> ESSENTIAL = List.of("postgres", "pg_ctl", "pg_controldata");
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) throws InterruptedException {
-        List<Diagnosis> found = new ArrayList<>();
+    public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
+        List<Finding> found = new ArrayList<>();
         versions(context, found);
         commands(context, found);
         return found;
     }
 
-    static Optional<Finding> absent(LocalConfiguration local, Programs programs) {
+    static Optional<Diagnostic> absent(LocalConfiguration local, Programs programs) {
         List<String> absent =
                 Stream.of(
                                 "postgres",
@@ -51,10 +50,10 @@ final class ProgramsCheck implements Check {
             return Optional.empty();
         }
         return Optional.of(
-                new Finding(
+                new Diagnostic(
                         absent.stream().anyMatch(ESSENTIAL::contains)
-                                ? Finding.Severity.REFUSED
-                                : Finding.Severity.INVALID,
+                                ? Diagnostic.Severity.REFUSED
+                                : Diagnostic.Severity.INVALID,
                         local.placeOf("postgresql", "bin_dir"),
                         "postgresql.bin_dir",
                         "the PostgreSQL executables %s were not found in %s; install PostgreSQL, or set bin_dir to the directory that contains them (Debian: /usr/lib/postgresql/VERSION/bin)"
@@ -67,38 +66,28 @@ final class ProgramsCheck implements Check {
                                                 : "'" + programs.directory() + "'")));
     }
 
-    private static void versions(DiagnosticContext context, List<Diagnosis> found)
+    private static void versions(DiagnosticContext context, List<Finding> found)
             throws InterruptedException {
         Programs programs = new Programs(context);
         Path server = programs.find("postgres");
         if (server == null) {
             return;
         }
-        OptionalInt version = programs.major(server);
-        if (version.isEmpty()) {
+        PgVersion version = programs.version(server);
+        if (!version.isKnown()) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.PROGRAMS.problem(
                             server + " --version did not report a PostgreSQL version",
                             "the file cannot be run or is not PostgreSQL, so the server cannot be started",
                             "run it manually to see the error, or correct postgresql.bin_dir"));
             return;
         }
-        if (version.getAsInt() < OLDEST) {
+        if (version.atLeast((PostgresVersions.NEWEST + 1) * 10_000)) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
-                            server + " is PostgreSQL " + version.getAsInt(),
-                            "versions before PostgreSQL 12 configure recovery differently and are not supported",
-                            "upgrade to a supported version"));
-        }
-        if (version.getAsInt() > PostgresVersions.NEWEST) {
-            found.add(
-                    Diagnosis.warning(
-                            NAME,
+                    Topic.PROGRAMS.warning(
                             server
                                     + " is PostgreSQL "
-                                    + version.getAsInt()
+                                    + version.majorText()
                                     + ", and this release knows versions up to "
                                     + PostgresVersions.NEWEST,
                             "it has not been tested with this version, and refuses a major upgrade to it",
@@ -106,46 +95,44 @@ final class ProgramsCheck implements Check {
         }
 
         for (String name : List.of("pg_ctl", "initdb", "pg_controldata", "pg_basebackup")) {
-            same(programs, name, server, version.getAsInt(), found);
+            same(programs, name, server, version, found);
         }
         if (context.isOn(PostgresKeys.USE_PG_REWIND)) {
             if (programs.find("pg_rewind") == null) {
                 found.add(
-                        Diagnosis.problem(
-                                NAME,
+                        Topic.PROGRAMS.problem(
                                 "pg_rewind was not found next to "
                                         + server
                                         + ", but use_pg_rewind is on",
                                 "a former primary with diverged WAL must be reinitialized to rejoin the cluster",
                                 "install it (it is part of the server package), or set use_pg_rewind to false"));
             } else {
-                same(programs, "pg_rewind", server, version.getAsInt(), found);
+                same(programs, "pg_rewind", server, version, found);
             }
         }
     }
 
     private static void same(
-            Programs programs, String name, Path server, int version, List<Diagnosis> found)
+            Programs programs, String name, Path server, PgVersion version, List<Finding> found)
             throws InterruptedException {
         Path program = programs.find(name);
-        OptionalInt own = program == null ? OptionalInt.empty() : programs.major(program);
-        if (own.isPresent() && own.getAsInt() != version) {
+        PgVersion own = program == null ? PgVersion.UNKNOWN : programs.version(program);
+        if (own.isKnown() && own.major() != version.major()) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.PROGRAMS.problem(
                             program
                                     + " is version "
-                                    + own.getAsInt()
+                                    + own.majorText()
                                     + ", but "
                                     + server
                                     + " is version "
-                                    + version,
+                                    + version.majorText(),
                             "executables of another major version reject the data directory when they are needed",
                             "set postgresql.bin_dir to a directory with the executables of one version"));
         }
     }
 
-    private static void commands(DiagnosticContext context, List<Diagnosis> found) {
+    private static void commands(DiagnosticContext context, List<Finding> found) {
         if (context.postgresql().at("callbacks") instanceof Map<?, ?> callbacks) {
             callbacks.forEach((event, command) ->
                     command(
@@ -203,17 +190,22 @@ final class ProgramsCheck implements Check {
             String setting,
             @Nullable Object value,
             String why,
-            List<Diagnosis> found) {
+            List<Finding> found) {
         if (value == null || value.toString().isBlank()) {
             return;
         }
-        String program = value.toString().strip().split("\\s+", 2)[0].replaceAll("[\"']", "");
+        String program;
+        try {
+            program = ShellWords.split(value.toString()).getFirst();
+        } catch (IllegalArgumentException _) {
+            // The validation reports it.
+            return;
+        }
         if (isThere(program, context.environment().getOrDefault("PATH", ""))) {
             return;
         }
         found.add(
-                Diagnosis.problem(
-                        NAME,
+                Topic.PROGRAMS.problem(
                         setting
                                 + ": '"
                                 + program

@@ -1,6 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.PostgresKeys;
@@ -13,15 +14,14 @@ import java.util.OptionalLong;
 /// that the rewind and synchronous replication settings can work.
 final class ReplicationCheck implements Check {
 
-    private static final String NAME = "replication";
     private static final long DEFAULT_LIMIT = 10;
 
     /// A base backup uses two connections.
     private static final long BACKUP = 2;
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) {
-        List<Diagnosis> found = new ArrayList<>();
+    public List<Finding> examine(DiagnosticContext context) {
+        List<Finding> found = new ArrayList<>();
         ClusterSettings cluster = context.cluster();
         int others = context.members() - 1;
         atLeast(
@@ -49,12 +49,11 @@ final class ReplicationCheck implements Check {
             String name,
             long needed,
             String purpose,
-            List<Diagnosis> found) {
+            List<Finding> found) {
         OptionalLong value = Values.integer(context.dynamic().at("postgresql", "parameters", name));
         if (value.orElse(DEFAULT_LIMIT) < needed) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.REPLICATION.problem(
                             name
                                     + " is "
                                     + value.orElse(DEFAULT_LIMIT)
@@ -68,7 +67,7 @@ final class ReplicationCheck implements Check {
     }
 
     /// Warns if `pg_rewind` could never run on a new cluster.
-    private static void rewind(DiagnosticContext context, List<Diagnosis> found) {
+    private static void rewind(DiagnosticContext context, List<Finding> found) {
         boolean wanted = context.isOn(PostgresKeys.USE_PG_REWIND);
         Object hints = context.dynamic().at("postgresql", "parameters", "wal_log_hints");
         boolean off = hints != null && !Values.bool(hints).orElse(true);
@@ -76,8 +75,7 @@ final class ReplicationCheck implements Check {
         boolean checksums = bootstrap == null || bootstrap.checksums();
         if (wanted && off && !checksums && !context.hasData()) {
             found.add(
-                    Diagnosis.warning(
-                            "rewind",
+                    Topic.REWIND.warning(
                             "wal_log_hints is off, and the cluster will have no data checksums",
                             "pg_rewind requires one of them, so a former primary must be reinitialized",
                             "do not turn off data checksums in bootstrap.initdb, or set wal_log_hints to on"));
@@ -85,13 +83,12 @@ final class ReplicationCheck implements Check {
     }
 
     private static void synchronous(
-            DiagnosticContext context, ReplicationMode mode, int others, List<Diagnosis> found) {
+            DiagnosticContext context, ReplicationMode mode, int others, List<Finding> found) {
         int wanted = mode.isStrict() ? mode.wanted() : 0;
         boolean known = context.view() != null && !context.view().members().isEmpty();
         if (known && wanted > others) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.REPLICATION.problem(
                             "synchronous_node_count is "
                                     + wanted
                                     + " in strict mode, but there are only "

@@ -1,7 +1,10 @@
 package io.tamada.node.doctor;
 
-import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Values;
+import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.source.LoginRehearsal;
+import io.tamada.pg.sql.ServerAddress;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -22,15 +25,14 @@ final class ResourceCheck implements Check {
     private static final long OTHER_PROCESSES = 100;
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) {
-        List<Diagnosis> found = new ArrayList<>();
+    public List<Finding> examine(DiagnosticContext context) {
+        List<Finding> found = new ArrayList<>();
         disk(context, found);
         Map<String, Long> limits = context.machine().hardLimits();
         Long files = limits.get("Max open files");
         if (files != null && files < FILES_MIN) {
             found.add(
-                    Diagnosis.warning(
-                            "limits",
+                    Topic.LIMITS.warning(
                             "this process is limited to " + files + " open files",
                             "PostgreSQL inherits the limit, and fails when a session needs more files",
                             "increase the limit to at least 65536 with LimitNOFILE in the service, or ulimit -n"));
@@ -41,8 +43,7 @@ final class ResourceCheck implements Check {
                         .orElse(100);
         if (processes != null && processes < connections + OTHER_PROCESSES) {
             found.add(
-                    Diagnosis.warning(
-                            "limits",
+                    Topic.LIMITS.warning(
                             "this user is limited to "
                                     + processes
                                     + " processes, with max_connections = "
@@ -53,7 +54,7 @@ final class ResourceCheck implements Check {
         return found;
     }
 
-    private static void disk(DiagnosticContext context, List<Diagnosis> found) {
+    private static void disk(DiagnosticContext context, List<Finding> found) {
         OptionalLong usable = context.machine().usableBytes(context.dataDir());
         if (usable.isEmpty()) {
             return;
@@ -63,8 +64,7 @@ final class ResourceCheck implements Check {
         long needed = clone == null ? WAL_RESERVE : clone + clone / 10 + WAL_RESERVE;
         if (free < needed) {
             found.add(
-                    Diagnosis.problem(
-                            "disk",
+                    Topic.DISK.problem(
                             context.named("postgresql", "data_dir")
                                     + ": "
                                     + free / MEGABYTE
@@ -82,12 +82,12 @@ final class ResourceCheck implements Check {
     /// Returns the size of a clone of the leader, or null if it cannot be determined.
     private static @Nullable Long leaderBytes(DiagnosticContext context) {
         var view = context.view();
-        MemberStatus leader = view == null ? null : view.leaderMember();
-        Server server = leader == null ? null : Server.of(leader.connUrl());
-        if (server == null) {
+        ServerAddress server = view == null ? null : DiagnosticContext.address(view.leaderMember());
+        ServerSettings settings = context.settings();
+        if (server == null || settings == null) {
             return null;
         }
-        try (Connection connection = server.connect(context);
+        try (Connection connection = new LoginRehearsal(settings).superuser(server);
                 Statement statement = connection.createStatement();
                 ResultSet row =
                         statement.executeQuery(

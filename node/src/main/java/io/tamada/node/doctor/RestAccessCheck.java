@@ -6,6 +6,7 @@ import io.tamada.dcs.tls.PemFiles;
 import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.rest.PeerSettings;
 import io.tamada.rest.RestSettings;
 import java.io.IOException;
@@ -20,13 +21,13 @@ import java.util.stream.Stream;
 final class RestAccessCheck implements Check {
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) {
-        return flaws(context.local()).stream()
-                .map(flaw -> flaw.diagnosis("rest", context))
-                .toList();
+    public Due due() {
+        return Due.ON_LOAD;
     }
 
-    static List<Flaw> flaws(LocalConfiguration local) {
+    @Override
+    public List<Finding> examine(DiagnosticContext context) {
+        LocalConfiguration local = context.local();
         ConfigDocument section = local.document().section("restapi");
         try {
             RestSettings settings = RestSettings.of(section);
@@ -40,14 +41,14 @@ final class RestAccessCheck implements Check {
         }
     }
 
-    private static Optional<Flaw> onlyMembers(RestSettings settings) {
+    private static Optional<Finding> onlyMembers(RestSettings settings) {
         String host = settings.listen().host();
         boolean exposed = host.isEmpty() || !HostNames.isLoopback(host);
         return exposed && settings.admitsOnlyMembers()
                 ? Optional.of(
-                        new Flaw(
-                                "restapi.listen",
+                        Topic.REST.finding(
                                 Severity.WARNING,
+                                "restapi.listen",
                                 "the REST API has no password, client certificates or allowlist",
                                 "it refuses commands and GET /config from every host that is not a member's",
                                 "set restapi.authentication, restapi.verify_client or restapi.allowlist"))
@@ -55,7 +56,7 @@ final class RestAccessCheck implements Check {
     }
 
     /// The other members are expected to trust the same CAs as this one.
-    private static Optional<Flaw> untrusted(RestSettings settings, PeerSettings peers) {
+    private static Optional<Finding> untrusted(RestSettings settings, PeerSettings peers) {
         RestSettings.Tls tls = settings.tls();
         if (tls == null || peers.verification() == PeerSettings.Verification.NONE) {
             return Optional.empty();
@@ -72,9 +73,9 @@ final class RestAccessCheck implements Check {
             return Optional.empty();
         } catch (CertificateException _) {
             return Optional.of(
-                    new Flaw(
-                            "restapi.certfile",
+                    Topic.REST.finding(
                             Severity.WARNING,
+                            "restapi.certfile",
                             "the certificate in %s is not a valid server certificate of a CA in %s"
                                     .formatted(
                                             tls.certfile(),

@@ -1,6 +1,8 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.model.Finding;
+import io.tamada.pg.sql.Pgpass;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -13,25 +15,23 @@ import java.util.List;
 /// password file.
 final class SecretsCheck implements Check {
 
-    private static final String NAME = "secrets";
-
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) {
-        List<Diagnosis> found = new ArrayList<>(readableFiles(context.local()));
+    public List<Finding> examine(DiagnosticContext context) {
+        List<Finding> found = new ArrayList<>(readableFiles(context.local()));
         passwordFile(context, found);
         return found;
     }
 
     /// Needs no valid configuration.
-    static List<Diagnosis> readableFiles(LocalConfiguration local) {
-        List<Diagnosis> found = new ArrayList<>();
+    static List<Finding> readableFiles(LocalConfiguration local) {
+        List<Finding> found = new ArrayList<>();
         for (String role : List.of("superuser", "replication", "rewind")) {
             file(local, role, found);
         }
         return found.stream().distinct().toList();
     }
 
-    private static void file(LocalConfiguration local, String role, List<Diagnosis> found) {
+    private static void file(LocalConfiguration local, String role, List<Finding> found) {
         String[] path = {"postgresql", "authentication", role, "password"};
         if (local.document().at(path) == null) {
             return;
@@ -44,8 +44,7 @@ final class SecretsCheck implements Check {
                                     .contains(PosixFilePermission.OTHERS_READ);
             if (open) {
                 found.add(
-                        Diagnosis.warning(
-                                NAME,
+                        Topic.SECRETS.warning(
                                 source + " contains passwords and is world-readable",
                                 "any local user can read the passwords, and the superuser password gives full access to the data",
                                 "chmod 0600 " + source));
@@ -56,21 +55,15 @@ final class SecretsCheck implements Check {
         }
     }
 
-    private static void passwordFile(DiagnosticContext context, List<Diagnosis> found) {
+    private static void passwordFile(DiagnosticContext context, List<Finding> found) {
         String given = context.text("postgresql", "pgpass");
         if (given == null || given.isBlank()) {
             return;
         }
         Path file = Path.of(given).toAbsolutePath();
-        Path directory = file.getParent();
-        boolean writable =
-                Files.exists(file)
-                        ? Files.isRegularFile(file) && Files.isWritable(file)
-                        : directory != null && Files.isWritable(directory);
-        if (!writable) {
+        if (!Pgpass.isWritable(file)) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.SECRETS.problem(
                             context.named("postgresql", "pgpass")
                                     + ": "
                                     + file

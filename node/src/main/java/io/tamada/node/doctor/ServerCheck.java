@@ -1,140 +1,199 @@
 package io.tamada.node.doctor;
 
-import io.tamada.configuration.HostPort;
 import io.tamada.dcs.identity.HostNames;
+import io.tamada.ha.model.Alarm.Severity;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.settings.PostgresKeys;
-import io.tamada.pg.format.PostmasterFile;
+import io.tamada.pg.health.ServerChecks;
+import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.LoginRehearsal;
-import java.sql.Connection;
-import java.sql.ResultSet;
+import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.ServerAddress;
+import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Checks that the configured users can connect to the running servers and have the required
-/// privileges.
+/// Checks that the configured roles can log in to the running servers and have the required
+/// privileges, and runs the agent's [ServerChecks] once.
 final class ServerCheck implements Check {
 
-    private static final String NAME = "server";
+    /// Longer than the login itself may take.
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(40);
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) {
-        List<Diagnosis> found = new ArrayList<>();
-        Server own = context.serverRuns() ? own(context) : null;
-        if (own != null) {
-            superuser(context, own, found);
+    public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
+        ServerSettings settings = context.settings();
+        return settings == null ? List.of() : new Visit(context, settings).run();
+    }
+
+    private static final class Visit {
+        private final DiagnosticContext context;
+        private final ServerSettings settings;
+        private final LoginRehearsal logins;
+        private final List<Finding> found = new ArrayList<>();
+
+        /// A second refusal would only bring the account closer to being locked.
+        private boolean replicationPasswordRefused;
+
+        Visit(DiagnosticContext context, ServerSettings settings) {
+            this.context = context;
+            this.settings = settings;
+            logins = new LoginRehearsal(settings);
         }
-        var view = context.view();
-        MemberStatus leader = view == null ? null : view.leaderMember();
-        if (leader != null && !leader.name().equals(context.local().name())) {
-            Server server = Server.of(leader.connUrl());
-            if (server != null) {
-                stream(context, server, "the leader " + leader.name(), found);
+
+        List<Finding> run() throws InterruptedException {
+            ClusterView view = context.view();
+            MemberStatus leader = view == null ? null : view.leaderMember();
+            if (leader != null && leader.name().equals(context.local().name())) {
+                leader = null;
+            }
+            ServerAddress upstream = DiagnosticContext.address(leader);
+            if (leader != null && upstream != null) {
+                replicate(upstream, "the leader " + leader.name());
+            }
+            if (context.serverRuns()) {
+                own(leader);
+            }
+            return found;
+        }
+
+        /// @param leader null unless another member leads
+        private void own(@Nullable MemberStatus leader) throws InterruptedException {
+            ServerAddress address = logins.localAddress();
+            String user = settings.superuser.usernameOrSystemUser();
+            try (KeptSession sql = new KeptSession(_ -> logins.superuser(address))) {
+                if (!"on".equals(sql.one(LOGIN_TIMEOUT, "SHOW is_superuser"))) {
+                    found.add(
+                            Topic.SERVER.problem(
+                                    "user " + user + " is not a superuser",
+                                    "the agent cannot promote the server, read files for pg_rewind or change settings",
+                                    "ALTER ROLE " + user + " SUPERUSER"));
+                    return;
+                }
+                replicationRole(sql);
+                if (leader != null && !context.local().tags().noStream()) {
+                    streaming(sql, leader);
+                }
+                if (settings.useRewind && "off".equals(sql.one("SHOW full_page_writes"))) {
+                    found.add(
+                            Topic.REWIND.warning(
+                                    "full_page_writes is off",
+                                    "pg_rewind requires it on the source server, and a crash can corrupt the data",
+                                    "set full_page_writes to on"));
+                }
+                ServerChecks.Report report =
+                        ServerChecks.once(settings, sql, context.time().wall());
+                found.addAll(report.findings());
+                if (Boolean.FALSE.equals(report.observations().archives())) {
+                    found.add(
+                            Topic.ARCHIVE.finding(
+                                    Severity.NOTE,
+                                    "",
+                                    "WAL is not archived",
+                                    "standbys repeat every mistake, and only a backup with its WAL can take the cluster back to before one",
+                                    "unless pg_receivewal keeps the WAL, set archive_mode and archive_command as docs/recovery.md describes"));
+                }
+            } catch (SQLException e) {
+                String server = "PostgreSQL at " + address.urlForm();
+                found.add(
+                        logins.libpqAdmitsSuperuser(address, e)
+                                ? Topic.SERVER.problem(
+                                        "psql can log in to "
+                                                + server
+                                                + ", but the agent's JDBC driver cannot: "
+                                                + Sql.problem(e),
+                                        "the agent cannot monitor or manage its server, although Patroni can",
+                                        "set postgresql.use_unix_socket with a local peer entry in pg_hba, or put a password or a PEM key into postgresql.authentication.superuser")
+                                : refused(
+                                        server,
+                                        user,
+                                        "",
+                                        e,
+                                        "the agent cannot monitor or manage its server"));
             }
         }
-        return found;
-    }
 
-    /// Returns the address that the agent uses for its own server.
-    static @Nullable Server own(DiagnosticContext context) {
-        return address(context, "listen")
-                .map(address ->
-                        new Server(
-                                address.isWildcard()
-                                                || address.hosts().contains("localhost")
-                                                || address.hosts().contains("127.0.0.1")
-                                        ? "localhost"
-                                        : address.hosts().getFirst(),
-                                address.port()))
-                .orElse(null);
-    }
-
-    /// Returns the address that the other members use for this server.
-    private static Server published(DiagnosticContext context, Server own) {
-        return address(context, "connect_address")
-                .map(address -> new Server(address.hosts().getFirst(), address.port()))
-                .orElse(own);
-    }
-
-    private static Optional<HostPort> address(DiagnosticContext context, String setting) {
-        String text = context.text("postgresql", setting);
-        return text == null ? Optional.empty() : HostPort.parse(text, 5432);
-    }
-
-    /// The running server's socket if the agent uses it, else `own`.
-    private static Server forSuperuser(DiagnosticContext context, Server own) {
-        if (!AccessCheck.agentUsesSocket(context)) {
-            return own;
-        }
-        PostmasterFile file = PostmasterFile.read(context.dataDir());
-        return file != null && file.socketDirectory().startsWith("/")
-                ? new Server(file.socketDirectory(), own.port())
-                : own;
-    }
-
-    private static void superuser(DiagnosticContext context, Server own, List<Diagnosis> found) {
-        Server local = forSuperuser(context, own);
-        try (Connection connection = local.connect(context);
-                Statement statement = connection.createStatement()) {
-            if (!"on".equals(one(statement, "SHOW is_superuser"))) {
+        private void replicationRole(KeptSession sql) throws SQLException {
+            String user = settings.replication.usernameOrSystemUser();
+            String may =
+                    sql.one(
+                            "SELECT rolreplication OR rolsuper FROM pg_roles WHERE rolname = "
+                                    + Sql.literal(user));
+            if (may == null) {
                 found.add(
-                        Diagnosis.problem(
-                                NAME,
-                                "user " + context.user("superuser") + " is not a superuser",
-                                "the agent cannot promote the server, read files for pg_rewind or change settings",
-                                "ALTER ROLE " + context.user("superuser") + " SUPERUSER"));
+                        Topic.SERVER.problem(
+                                "role " + user + " does not exist",
+                                "standbys connect as this role, and cannot replicate without it",
+                                "CREATE ROLE " + user + " LOGIN REPLICATION PASSWORD '...'"));
+            } else if (may.equals("f")) {
+                found.add(
+                        Topic.SERVER.problem(
+                                "role " + user + " does not have the REPLICATION attribute",
+                                "standbys connect as this role, and cannot replicate without the attribute",
+                                "ALTER ROLE " + user + " REPLICATION"));
+            } else {
+                String given = context.text("postgresql", "connect_address");
+                ServerAddress published =
+                        given == null
+                                ? logins.localTcpAddress()
+                                : ServerAddress.parse("postgresql.connect_address", given);
+                // A login through the loopback address of the name is not what a standby makes.
+                if (HostNames.hiddenLoopback(published.host()).isEmpty()
+                        || HostNames.isSingleHost(published.host(), context.otherHosts())) {
+                    replicate(published, "PostgreSQL at " + published.urlForm());
+                }
+            }
+        }
+
+        private void replicate(ServerAddress address, String server) {
+            if (replicationPasswordRefused) {
                 return;
             }
-            replicationRole(context, statement, own, found);
-            hbaFile(statement, found);
-            streaming(context, statement, found);
-            rewindable(context, statement, found);
-        } catch (SQLException e) {
-            found.add(
-                    onlyLibpqConnects(context, local, e)
-                            ? unsupported(local, e)
-                            : refused(
-                                    "PostgreSQL at " + local,
-                                    context.user("superuser"),
-                                    e,
-                                    "the agent cannot monitor or manage its server"));
+            try {
+                logins.replicate(address);
+            } catch (SQLException e) {
+                replicationPasswordRefused = Sql.isPasswordRefused(e);
+                found.add(
+                        refused(
+                                server,
+                                settings.replication.usernameOrSystemUser(),
+                                " (for replication)",
+                                e,
+                                "a standby cannot replicate from this server"));
+            }
+        }
+
+        private void streaming(KeptSession sql, MemberStatus leader) throws SQLException {
+            if (sql.one(
+                            "SELECT 1 WHERE pg_is_in_recovery() AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')")
+                    != null) {
+                found.add(
+                        Topic.SERVER.warning(
+                                "this standby is not streaming, although "
+                                        + leader.name()
+                                        + " is the leader",
+                                "it falls behind, and a failover to it would lose transactions",
+                                "check the PostgreSQL log and primary_conninfo; a standby that replays from the archive starts streaming when it has caught up"));
+            }
         }
     }
 
-    private static boolean onlyLibpqConnects(
-            DiagnosticContext context, Server server, SQLException e) {
-        try {
-            return !LoginRehearsal.isTimeout(e)
-                    && context.logins().libpqAdmitsSuperuser(server.host(), server.port());
-        } catch (SQLException _) {
-            return false;
-        }
-    }
-
-    private static Diagnosis unsupported(Server server, SQLException e) {
-        return Diagnosis.problem(
-                NAME,
-                "psql can log in to PostgreSQL at "
+    private static Finding refused(
+            String server, String user, String purpose, SQLException e, String why) {
+        return Topic.SERVER.problem(
+                "cannot connect to "
                         + server
-                        + ", but the agent's JDBC driver cannot: "
-                        + LoginRehearsal.text(e),
-                "the agent cannot monitor or manage its server, although Patroni can",
-                "set postgresql.use_unix_socket with a local peer entry in pg_hba, or put a password or a PEM key into postgresql.authentication.superuser");
-    }
-
-    private static Diagnosis refused(String server, String user, SQLException e, String why) {
-        String state = String.valueOf(e.getSQLState());
-        String message = LoginRehearsal.text(e);
-        return Diagnosis.problem(
-                NAME,
-                "cannot connect to " + server + " as user " + user + ": " + message,
+                        + " as user "
+                        + user
+                        + purpose
+                        + ": "
+                        + Sql.problem(e),
                 why,
-                switch (state) {
+                switch (String.valueOf(e.getSQLState())) {
                     case "28P01" ->
                             "correct the password in the configuration, or in PostgreSQL (ALTER ROLE "
                                     + user
@@ -144,115 +203,5 @@ final class ServerCheck implements Check {
                     case "53300" -> "increase max_connections or max_wal_senders on that server";
                     default -> "check that the server is running and reachable from this host";
                 });
-    }
-
-    private static void replicationRole(
-            DiagnosticContext context, Statement statement, Server own, List<Diagnosis> found)
-            throws SQLException {
-        String user = context.user("replication");
-        String may =
-                one(
-                        statement,
-                        "SELECT CASE WHEN rolreplication OR rolsuper THEN 'yes' ELSE 'no' END FROM pg_roles"
-                                + " WHERE rolname = '"
-                                + user.replace("'", "''")
-                                + "'");
-        if (may == null) {
-            found.add(
-                    Diagnosis.problem(
-                            NAME,
-                            "role " + user + " does not exist",
-                            "standbys connect as this role, and cannot replicate without it",
-                            "CREATE ROLE " + user + " LOGIN REPLICATION PASSWORD '...'"));
-        } else if (may.equals("no")) {
-            found.add(
-                    Diagnosis.problem(
-                            NAME,
-                            "role " + user + " does not have the REPLICATION attribute",
-                            "standbys connect as this role, and cannot replicate without the attribute",
-                            "ALTER ROLE " + user + " REPLICATION"));
-        } else {
-            Server published = published(context, own);
-            // A login through the loopback address of the name is not what a standby makes.
-            if (HostNames.hiddenLoopback(published.host()).isEmpty()
-                    || HostNames.isSingleHost(published.host(), context.otherHosts())) {
-                stream(context, published, "PostgreSQL at " + published, found);
-            }
-        }
-    }
-
-    private static void stream(
-            DiagnosticContext context, Server server, String name, List<Diagnosis> found) {
-        try {
-            server.replicate(context);
-        } catch (SQLException e) {
-            found.add(
-                    refused(
-                            name,
-                            context.user("replication") + " (for replication)",
-                            e,
-                            "a standby cannot replicate from this server"));
-        }
-    }
-
-    private static void streaming(
-            DiagnosticContext context, Statement statement, List<Diagnosis> found)
-            throws SQLException {
-        var view = context.view();
-        MemberStatus leader = view == null ? null : view.leaderMember();
-        if (leader == null
-                || leader.name().equals(context.local().name())
-                || Values.bool(context.local().document().at("tags", "nostream")).orElse(false)) {
-            return;
-        }
-        if (one(
-                        statement,
-                        "SELECT 1 WHERE pg_is_in_recovery() AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')")
-                != null) {
-            found.add(
-                    Diagnosis.warning(
-                            NAME,
-                            "this standby is not streaming, although "
-                                    + leader.name()
-                                    + " is the leader",
-                            "it falls behind, and a failover to it would lose transactions",
-                            "check the PostgreSQL log and primary_conninfo; a standby that replays from the archive starts streaming when it has caught up"));
-        }
-    }
-
-    private static void hbaFile(Statement statement, List<Diagnosis> found) throws SQLException {
-        String wrong =
-                one(
-                        statement,
-                        "SELECT 'line ' || line_number || ': ' || error FROM pg_hba_file_rules"
-                                + " WHERE error IS NOT NULL ORDER BY line_number LIMIT 1");
-        if (wrong != null) {
-            found.add(
-                    Diagnosis.problem(
-                            "pg_hba",
-                            "the server's pg_hba.conf, " + wrong,
-                            "PostgreSQL keeps its previous rules, and does not start with this file",
-                            "correct the line in that file, or in postgresql.pg_hba"));
-        }
-    }
-
-    private static void rewindable(
-            DiagnosticContext context, Statement statement, List<Diagnosis> found)
-            throws SQLException {
-        boolean wanted = context.isOn(PostgresKeys.USE_PG_REWIND);
-        if (wanted && "off".equals(one(statement, "SHOW full_page_writes"))) {
-            found.add(
-                    Diagnosis.warning(
-                            "rewind",
-                            "full_page_writes is off",
-                            "pg_rewind requires it on the source server, and a crash can corrupt the data",
-                            "set full_page_writes to on"));
-        }
-    }
-
-    private static @Nullable String one(Statement statement, String query) throws SQLException {
-        try (ResultSet row = statement.executeQuery(query)) {
-            return row.next() ? row.getString(1) : null;
-        }
     }
 }

@@ -5,6 +5,7 @@ import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Versioned;
@@ -14,7 +15,6 @@ import java.util.List;
 /// Checks the reachability, latency and contents of the DCS.
 final class StoreCheck implements Check {
 
-    private static final String NAME = "store";
     private static final String CONSEQUENCE =
             "without the DCS no member can become the leader, and a leader demotes itself when its lease expires";
 
@@ -29,8 +29,8 @@ final class StoreCheck implements Check {
     }
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) {
-        List<Diagnosis> found = new ArrayList<>();
+    public List<Finding> examine(DiagnosticContext context) {
+        List<Finding> found = new ArrayList<>();
         switch (probe.result()) {
             case ReadResult.Unknown(String problem) -> unreachable(context, problem, found);
             case ReadResult.Seen(ClusterView view) -> {
@@ -39,16 +39,12 @@ final class StoreCheck implements Check {
                         .filter(cause -> cause.code().equals(AccessDenial.CODE))
                         .forEach(cause ->
                                 found.add(
-                                        Diagnosis.problem(
-                                                NAME,
-                                                cause.message(),
-                                                CONSEQUENCE,
-                                                cause.remedy())));
+                                        Topic.STORE.problem(
+                                                cause.message(), CONSEQUENCE, cause.remedy())));
                 view.problems()
                         .forEach(problem ->
                                 found.add(
-                                        Diagnosis.warning(
-                                                NAME,
+                                        Topic.STORE.warning(
                                                 problem,
                                                 "a value that cannot be parsed is ignored",
                                                 "correct it with tamadactl edit-config, or remove the key")));
@@ -56,8 +52,7 @@ final class StoreCheck implements Check {
                         .problems()
                         .forEach(problem ->
                                 found.add(
-                                        Diagnosis.warning(
-                                                NAME,
+                                        Topic.STORE.warning(
                                                 "dynamic configuration: " + problem,
                                                 "all members use the substituted value",
                                                 "correct it with tamadactl edit-config")));
@@ -67,34 +62,32 @@ final class StoreCheck implements Check {
         return found;
     }
 
-    private static List<Diagnosis> ignoredKeys(ClusterView view) {
+    private static List<Finding> ignoredKeys(ClusterView view) {
         Versioned<ConfigDocument> stored = view.config();
         return stored == null
                 ? List.of()
                 : DynamicReview.ignoredKeys(stored.value()).stream()
                         .map(key ->
-                                Diagnosis.warning(
-                                        NAME,
+                                Topic.STORE.warning(
                                         "dynamic configuration: " + key,
                                         "Tamada does not act on this key, even if Patroni does",
                                         "correct or remove it with tamadactl edit-config"))
                         .toList();
     }
 
-    private void unreachable(DiagnosticContext context, String problem, List<Diagnosis> found) {
+    private void unreachable(DiagnosticContext context, String problem, List<Finding> found) {
         // The members run an embedded DCS, so it is down until a majority of them has started.
         boolean expected = context.storeIsEmbedded() && !context.hasData();
         String section = context.named(context.local().storeSection()) + ": ";
         for (Problem cause : probe.causes()) {
             found.add(
                     expected && !cause.code().equals(AccessDenial.CODE)
-                            ? Diagnosis.warning(
-                                    NAME,
+                            ? Topic.STORE.warning(
                                     section + cause.message(),
                                     "this is normal while a new cluster is being started",
                                     "start the other members")
-                            : Diagnosis.problem(
-                                    NAME, section + cause.message(), CONSEQUENCE, cause.remedy()));
+                            : Topic.STORE.problem(
+                                    section + cause.message(), CONSEQUENCE, cause.remedy()));
         }
         if (expected || !probe.causes().isEmpty()) {
             return;
@@ -102,8 +95,7 @@ final class StoreCheck implements Check {
 
         if (context.storeIsEmbedded()) {
             found.add(
-                    Diagnosis.warning(
-                            NAME,
+                    Topic.STORE.warning(
                             section + "the embedded DCS does not respond: " + problem,
                             CONSEQUENCE,
                             "start the agents of a majority of the voters, and check that they reach each other"));
@@ -111,8 +103,7 @@ final class StoreCheck implements Check {
         }
 
         found.add(
-                Diagnosis.problem(
-                        NAME,
+                Topic.STORE.problem(
                         context.named(context.local().storeSection())
                                 + ": no response within retry_timeout ("
                                 + context.cluster().timings().retryTimeout().toSeconds()
@@ -122,12 +113,11 @@ final class StoreCheck implements Check {
                         "check that the DCS is running and reachable from this host (firewall, DNS, TLS, credentials)"));
     }
 
-    private void latency(DiagnosticContext context, List<Diagnosis> found) {
+    private void latency(DiagnosticContext context, List<Finding> found) {
         HaTimings timings = context.cluster().timings();
         if (probe.latency().compareTo(timings.ttl().dividedBy(TTL_DIVISOR)) > 0) {
             found.add(
-                    Diagnosis.warning(
-                            NAME,
+                    Topic.STORE.warning(
                             "a read took "
                                     + probe.latency().toMillis()
                                     + " ms, with a ttl of "

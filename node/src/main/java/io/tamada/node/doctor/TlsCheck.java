@@ -1,6 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.dcs.tls.PemFiles;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.node.internal.TlsFiles;
 import java.io.IOException;
@@ -10,29 +11,22 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Checks that certificates and keys exist, match, and are valid.
+/// Checks that the files of the certificates and keys can be used. [CertificateCheck] reports their
+/// expiry.
 final class TlsCheck implements Check {
 
-    private static final String NAME = "tls";
-    private static final Duration SOON = Duration.ofDays(30);
-
-    /// Short-lived certificates are renewed automatically and closer to their expiry, so the
-    /// warning period is at most this fraction of the lifetime.
-    private static final int LIFETIME_DIVISOR = 5;
-
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) {
-        List<Diagnosis> found = new ArrayList<>();
+    public List<Finding> examine(DiagnosticContext context) {
+        List<Finding> found = new ArrayList<>();
         TlsFiles.all(context.local().storeSection()).forEach(files -> check(context, files, found));
         return found;
     }
 
-    private static void check(DiagnosticContext context, TlsFiles files, List<Diagnosis> found) {
+    private static void check(DiagnosticContext context, TlsFiles files, List<Finding> found) {
         String ca = context.text(files.section(), files.ca());
         if (ca != null && !ca.isBlank() && context.local().flag(true, files.section(), "verify")) {
             certificates(context, files, files.ca(), ca, found);
@@ -52,8 +46,7 @@ final class TlsCheck implements Check {
                             Path.of(key), context.text(files.section(), files.password()));
             if (!chain.isEmpty() && !PemFiles.belongTogether(secret, chain.getFirst())) {
                 found.add(
-                        Diagnosis.problem(
-                                NAME,
+                        Topic.TLS.problem(
                                 location
                                         + ": the key in "
                                         + key
@@ -68,15 +61,14 @@ final class TlsCheck implements Check {
         }
     }
 
-    private static Diagnosis unreadable(String location, Path file, IOException e, String why) {
+    private static Finding unreadable(String location, Path file, IOException e, String why) {
         boolean absent = e instanceof java.nio.file.NoSuchFileException;
         boolean denied = e instanceof java.nio.file.AccessDeniedException;
         String problem =
                 absent
                         ? file + " does not exist"
                         : denied ? file + " is not readable by this user" : Errors.text(e);
-        return Diagnosis.problem(
-                NAME,
+        return Topic.TLS.problem(
                 location + ": " + problem,
                 why,
                 absent || denied
@@ -89,7 +81,7 @@ final class TlsCheck implements Check {
             TlsFiles files,
             String setting,
             String path,
-            List<Diagnosis> found) {
+            List<Finding> found) {
         String location = context.named(files.section(), setting);
         List<X509Certificate> result = new ArrayList<>();
         try {
@@ -112,20 +104,11 @@ final class TlsCheck implements Check {
             X509Certificate certificate,
             Instant now,
             String why,
-            List<Diagnosis> found) {
+            List<Finding> found) {
         Instant from = certificate.getNotBefore().toInstant();
-        Instant until = certificate.getNotAfter().toInstant();
-        if (now.isAfter(until)) {
+        if (now.isBefore(from)) {
             found.add(
-                    Diagnosis.problem(
-                            NAME,
-                            location + ": the certificate in " + path + " expired at " + until,
-                            why,
-                            "renew the certificate"));
-        } else if (now.isBefore(from)) {
-            found.add(
-                    Diagnosis.problem(
-                            NAME,
+                    Topic.TLS.problem(
                             location
                                     + ": the certificate in "
                                     + path
@@ -133,27 +116,13 @@ final class TlsCheck implements Check {
                                     + from,
                             why,
                             "check the clock of this host, or wait until the certificate is valid"));
-        } else if (now.plus(soon(from, until)).isAfter(until)) {
-            found.add(
-                    Diagnosis.warning(
-                            NAME,
-                            location + ": the certificate in " + path + " expires at " + until,
-                            "after it expires, " + why,
-                            "renew the certificate, then reload the configuration (SIGHUP)"));
         }
     }
 
-    private static Duration soon(Instant from, Instant until) {
-        Duration part = Duration.between(from, until).dividedBy(LIFETIME_DIVISOR);
-        return part.compareTo(SOON) < 0 ? part : SOON;
-    }
-
-    private static void readers(String location, Path key, List<Diagnosis> found)
-            throws IOException {
+    private static void readers(String location, Path key, List<Finding> found) throws IOException {
         if (Files.getPosixFilePermissions(key).contains(PosixFilePermission.OTHERS_READ)) {
             found.add(
-                    Diagnosis.warning(
-                            NAME,
+                    Topic.TLS.warning(
                             location + ": the private key " + key + " is world-readable",
                             "any local user can use it to impersonate this member",
                             "chmod 0600 " + key));

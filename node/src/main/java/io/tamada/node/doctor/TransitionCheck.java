@@ -1,6 +1,7 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.ha.model.Finding;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -25,11 +26,10 @@ public final class TransitionCheck implements Check {
     }
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) {
+    public List<Finding> examine(DiagnosticContext context) {
         return settings(context.local()).stream()
                 .map(name ->
-                        Diagnosis.warning(
-                                "secrets",
+                        Topic.SECRETS.warning(
                                 context.named(name.split("\\.")) + ": a change is not finished",
                                 "this member still accepts what the change is meant to replace",
                                 "finish the change on all members as docs/security.md describes, which removes this setting"))

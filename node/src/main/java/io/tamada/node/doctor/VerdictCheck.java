@@ -3,12 +3,13 @@ package io.tamada.node.doctor;
 import io.tamada.dcs.Json;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.Deadline;
+import io.tamada.node.internal.PeerClients;
 import io.tamada.rest.HttpPeerClient;
 import io.tamada.rest.MemberRelay;
-import io.tamada.rest.PeerSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 /// Repeats the verdict of this member's running agent, so that the host is never called free of
 /// problems in a cluster that is not healthy.
 final class VerdictCheck implements Check {
-    private static final String NAME = "health";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     @Override
-    public List<Diagnosis> examine(DiagnosticContext context) throws InterruptedException {
+    public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
         ConfigDocument verdict = verdict(context);
         if (!(verdict.at("reasons") instanceof List<?> reasons)
                 || !(firstCause(reasons) instanceof Map<?, ?> first)) {
@@ -31,8 +32,7 @@ final class VerdictCheck implements Check {
 
         Object about = first.get("member") == null ? "cluster" : first.get("member");
         return List.of(
-                Diagnosis.warning(
-                        NAME,
+                Topic.HEALTH.warning(
                         "the cluster is " + verdict.at("state"),
                         about + ": " + first.get("message"),
                         "run tamadactl doctor for all reasons"));
@@ -55,11 +55,8 @@ final class VerdictCheck implements Check {
             return ConfigDocument.EMPTY;
         }
 
-        ConfigDocument local = context.local().document();
-        try (HttpPeerClient client =
-                new HttpPeerClient(
-                        PeerSettings.of(local.section("ctl"), local.section("restapi")))) {
-            client.expectCluster(context.local().scope(), ClusterView.EMPTY);
+        try (HttpPeerClient client = PeerClients.open(context.local())) {
+
             return client.forward(
                                     new Peer(context.local().name(), url),
                                     "GET",

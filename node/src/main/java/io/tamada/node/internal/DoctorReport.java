@@ -1,30 +1,37 @@
 package io.tamada.node.internal;
 
 import io.tamada.dcs.Json;
-import io.tamada.node.doctor.Diagnosis;
+import io.tamada.ha.model.Alarm.Severity;
+import io.tamada.ha.model.Finding;
 import io.tamada.node.log.Redactor;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /// The result of [NodeChecks#diagnose]. Secrets are redacted from its output.
 public final class DoctorReport {
 
-    private final List<Diagnosis> found;
+    private final List<Finding> found;
     private final Redactor redactor;
 
-    DoctorReport(List<Diagnosis> found, Redactor redactor) {
+    DoctorReport(List<Finding> found, Redactor redactor) {
         this.found = found;
         this.redactor = redactor;
     }
 
     /// Returns the number of problems: things that do not work, or will fail when they are needed.
     public int problems() {
-        return (int) found.stream().filter(Diagnosis::isProblem).count();
+        return count(Severity.CRITICAL);
     }
 
     /// Returns the number of warnings: things that work, but less safely than they could.
     public int warnings() {
-        return found.size() - problems();
+        return count(Severity.WARNING);
+    }
+
+    private int count(Severity severity) {
+        return (int) found.stream().filter(each -> each.severity() == severity).count();
     }
 
     /// Returns the exit code of `tamada doctor`: 1 for problems, 3 for warnings only, otherwise 0.
@@ -35,17 +42,39 @@ public final class DoctorReport {
     /// Returns each finding with its reason and fix, followed by a summary line.
     public String text() {
         String summary =
-                found.isEmpty()
+                exitCode() == 0
                         ? "no problems found\n"
                         : "problems: %d, warnings: %d%n".formatted(problems(), warnings());
         return redactor.redacted(
-                found.stream().map(Diagnosis::text).collect(Collectors.joining()) + summary);
+                found.stream().map(DoctorReport::text).collect(Collectors.joining()) + summary);
     }
 
     /// Returns the findings as a JSON array on one line.
     public String json() {
         return redactor.redacted(
-                Json.compact(found.stream().map(Diagnosis::fields).toList()) + "\n");
+                Json.compact(found.stream().map(DoctorReport::fields).toList()) + "\n");
+    }
+
+    private static String text(Finding found) {
+        return "%s: %s: %s%n".formatted(level(found), found.code().id(), found.message())
+                + (found.consequence().isEmpty()
+                        ? ""
+                        : "    why: %s%n".formatted(found.consequence()))
+                + "    fix: %s%n".formatted(found.remedy());
+    }
+
+    private static Map<String, String> fields(Finding found) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("severity", level(found));
+        fields.put("check", found.code().id());
+        fields.put("what", found.message());
+        fields.put("why", found.consequence());
+        fields.put("fix", found.remedy());
+        return fields;
+    }
+
+    private static String level(Finding found) {
+        return found.isCritical() ? "problem" : found.severity().text();
     }
 
     @Override

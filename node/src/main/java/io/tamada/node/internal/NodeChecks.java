@@ -1,7 +1,7 @@
 package io.tamada.node.internal;
 
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.DynamicReview;
-import io.tamada.configuration.Finding;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.configuration.Place;
 import io.tamada.dcs.Json;
@@ -46,15 +46,15 @@ public final class NodeChecks {
     ///
     /// @param environment the process environment, for `PATH`
     /// @param ports whether to report ports that are in use
-    public static List<Finding> validate(
+    public static List<Diagnostic> validate(
             LocalConfiguration configuration, Map<String, String> environment, boolean ports) {
-        List<Finding> findings =
+        List<Diagnostic> findings =
                 findings(
                         configuration,
                         environment,
                         ports,
                         found -> untilCreated(configuration, found));
-        if (findings.stream().noneMatch(found -> found.severity() == Finding.Severity.REFUSED)) {
+        if (findings.stream().noneMatch(found -> found.severity() == Diagnostic.Severity.REFUSED)) {
             findings.addAll(Doctor.notices(configuration));
             findings.addAll(ignoredStoredKeys(configuration));
         }
@@ -66,7 +66,7 @@ public final class NodeChecks {
 
     /// Validation needs no DCS, so it reads the copy of the dynamic configuration that Patroni and
     /// Tamada keep in the data directory.
-    private static List<Finding> ignoredStoredKeys(LocalConfiguration configuration) {
+    private static List<Diagnostic> ignoredStoredKeys(LocalConfiguration configuration) {
         Path dataDir =
                 Path.of(String.valueOf(configuration.document().at("postgresql", "data_dir")));
         Path copy = SideFile.DYNAMIC_COPY.of(dataDir);
@@ -84,11 +84,12 @@ public final class NodeChecks {
         }
         return texts.stream()
                 .map(text ->
-                        new Finding(Finding.Severity.NOTICE, Place.of(copy.toString()), "", text))
+                        new Diagnostic(
+                                Diagnostic.Severity.NOTICE, Place.of(copy.toString()), "", text))
                 .toList();
     }
 
-    private static Finding untilCreated(LocalConfiguration configuration, Finding found) {
+    private static Diagnostic untilCreated(LocalConfiguration configuration, Diagnostic found) {
         String[] path = found.path().split("\\.", -1);
         boolean missing =
                 CREATED_LATER.contains(path[path.length - 1])
@@ -97,19 +98,20 @@ public final class NodeChecks {
                         && file.indexOf(0) < 0
                         && Files.notExists(Path.of(file));
         return missing
-                ? new Finding(Finding.Severity.NOTICE, found.place(), found.path(), found.text())
+                ? new Diagnostic(
+                        Diagnostic.Severity.NOTICE, found.place(), found.path(), found.text())
                 : found;
     }
 
     /// @param weighed gives a finding its severity
-    private static List<Finding> findings(
+    private static List<Diagnostic> findings(
             LocalConfiguration configuration,
             Map<String, String> environment,
             boolean ports,
-            UnaryOperator<Finding> weighed) {
-        List<Finding> findings = new ArrayList<>(configuration.findings());
+            UnaryOperator<Diagnostic> weighed) {
+        List<Diagnostic> findings = new ArrayList<>(configuration.findings());
         findings.replaceAll(weighed);
-        if (findings.stream().noneMatch(found -> found.severity() == Finding.Severity.REFUSED)) {
+        if (findings.stream().noneMatch(found -> found.severity() == Diagnostic.Severity.REFUSED)) {
             UpgradedPrograms.notice(configuration).ifPresent(findings::add);
             Preflight preflight =
                     new Preflight(UpgradedPrograms.applied(configuration), environment);
@@ -124,23 +126,23 @@ public final class NodeChecks {
     /// Runs the preflight checks, and fails on a fatal finding.
     ///
     /// @return the warnings
-    public static List<Finding> beforeStart(
+    public static List<Diagnostic> beforeStart(
             LocalConfiguration configuration, Map<String, String> environment)
             throws NodeException {
         Optional<String> wrongUser = Preflight.wrongUser();
         if (wrongUser.isPresent() && !configuration.isRefused()) {
             throw new NodeException(wrongUser.get());
         }
-        List<Finding> findings = findings(configuration, environment, true, found -> found);
+        List<Diagnostic> findings = findings(configuration, environment, true, found -> found);
         refuseOn(findings);
         findings.addAll(Doctor.notices(configuration));
         return findings;
     }
 
-    public static void refuseOn(List<Finding> findings) throws NodeException {
-        List<Finding> refusals =
+    public static void refuseOn(List<Diagnostic> findings) throws NodeException {
+        List<Diagnostic> refusals =
                 findings.stream()
-                        .filter(finding -> finding.severity() == Finding.Severity.REFUSED)
+                        .filter(finding -> finding.severity() == Diagnostic.Severity.REFUSED)
                         .toList();
         if (!refusals.isEmpty()) {
             String more =
@@ -175,11 +177,11 @@ public final class NodeChecks {
         if (configuration.isRefused()) {
             return new DoctorReport(Doctor.refused(configuration), redactor);
         }
-        List<Finding> findings = findings(configuration, environment, false, found -> found);
+        List<Diagnostic> findings = findings(configuration, environment, false, found -> found);
         Path data =
                 Path.of(String.valueOf(configuration.document().at("postgresql", "data_dir")))
                         .toAbsolutePath();
-        List<Finding> ports = new Preflight(configuration, environment).ports();
+        List<Diagnostic> ports = new Preflight(configuration, environment).ports();
         // A running agent uses the ports itself.
         if (!ports.isEmpty() && !OwnAgent.isRunning(configuration, data.normalize(), time)) {
             findings.addAll(ports);

@@ -1,6 +1,6 @@
 package io.tamada.node.internal;
 
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ClusterSettings;
@@ -34,7 +34,7 @@ public final class Preflight {
 
     private final LocalConfiguration configuration;
     private final Programs programs;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<Diagnostic> findings = new ArrayList<>();
 
     /// Creates the checks for a configuration.
     ///
@@ -45,7 +45,7 @@ public final class Preflight {
     }
 
     /// Runs all checks except those of the ports and the operating system user.
-    List<Finding> files() {
+    List<Diagnostic> files() {
         parts();
         int first = findings.size();
         findings.addAll(Doctor.beforeStart(configuration, dataDir(), programs));
@@ -58,15 +58,15 @@ public final class Preflight {
         return List.copyOf(findings);
     }
 
-    private static Finding notFatal(Finding finding) {
-        return new Finding(
-                Finding.Severity.INVALID, finding.place(), finding.path(), finding.text());
+    private static Diagnostic notFatal(Diagnostic finding) {
+        return new Diagnostic(
+                Diagnostic.Severity.INVALID, finding.place(), finding.path(), finding.text());
     }
 
     /// Checks that the listen ports are free. A postmaster of this data directory may already use
     /// its port.
-    List<Finding> ports() {
-        List<Finding> before = List.copyOf(findings);
+    List<Diagnostic> ports() {
+        List<Diagnostic> before = List.copyOf(findings);
         port("restapi", "listen");
         if (!ServerRecord.isRunning(dataDir())
                 && OsProcess.workingIn(dataDir(), ServerIdentity.PROGRAMS).isEmpty()
@@ -218,8 +218,8 @@ public final class Preflight {
     /// @param fatal false for a finding that fails validation but is only a warning at startup
     private void report(boolean fatal, String text, String... path) {
         findings.add(
-                new Finding(
-                        fatal ? Finding.Severity.REFUSED : Finding.Severity.INVALID,
+                new Diagnostic(
+                        fatal ? Diagnostic.Severity.REFUSED : Diagnostic.Severity.INVALID,
                         configuration.placeOf(path),
                         String.join(".", path),
                         text));

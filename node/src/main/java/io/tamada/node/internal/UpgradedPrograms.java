@@ -1,6 +1,6 @@
 package io.tamada.node.internal;
 
-import io.tamada.configuration.Finding;
+import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.pg.upgrade.ChosenPrograms;
@@ -34,11 +34,11 @@ public final class UpgradedPrograms {
     }
 
     /// Says what to update.
-    static Optional<Finding> notice(LocalConfiguration given) {
+    static Optional<Diagnostic> notice(LocalConfiguration given) {
         return Optional.ofNullable(instead(given))
                 .map(binDir ->
-                        new Finding(
-                                Finding.Severity.NOTICE,
+                        new Diagnostic(
+                                Diagnostic.Severity.NOTICE,
                                 given.placeOf(BIN_DIR),
                                 String.join(".", BIN_DIR),
                                 "since a major upgrade the agent uses the programs in "

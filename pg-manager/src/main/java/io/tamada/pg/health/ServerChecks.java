@@ -1,6 +1,7 @@
 package io.tamada.pg.health;
 
 import io.tamada.dcs.peer.MemberObservations;
+import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.internal.Errors;
@@ -179,7 +180,17 @@ public final class ServerChecks {
         MemberObservations.Builder observations = MemberObservations.builder();
         for (ServerCheck check : list(List::of)) {
             Result result = Result.of(check, server);
-            findings.addAll(result.findings());
+            // One look cannot tell whether a condition lasts, unless it is an error in a file.
+            boolean certain =
+                    !check.mayBeTransient()
+                            || check == ServerCondition.FILES
+                            || check == ServerCondition.ACCESS_RULES;
+            result.findings()
+                    .forEach(found ->
+                            findings.add(
+                                    found.isCritical() && !certain
+                                            ? found.as(Severity.WARNING)
+                                            : found));
             if (result.error() != null) {
                 errors.put(check.id(), result.error());
             }

@@ -2,6 +2,7 @@ package io.tamada.pg.source;
 
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
+import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
@@ -14,6 +15,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,8 @@ public final class LoginRehearsal {
 
     /// The SQLSTATE for a login that the client has no means to make.
     private static final String NO_LOGIN = "08004";
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final ServerSettings settings;
     private final Logins logins;
@@ -58,37 +62,57 @@ public final class LoginRehearsal {
         return !settings.hba.byRole().isEmpty() || !settings.ident.byRole().isEmpty();
     }
 
-    /// Connects as the agent does to its own server.
-    public Connection superuser(String host, int port) throws SQLException {
-        return Sql.open(superuserAt(host, port));
+    /// Returns the address at which the agent reaches its own server.
+    public ServerAddress localAddress() {
+        return logins.local().address();
     }
 
-    /// Whether `psql` can make the login of [#superuser].
-    public boolean libpqAdmitsSuperuser(String host, int port) {
-        try (RemoteSession _ = logins.openWithLibpq(superuserAt(host, port))) {
+    /// Returns the TCP address of that server.
+    public ServerAddress localTcpAddress() {
+        return logins.localAddress(false);
+    }
+
+    /// Whether the agent would use the Unix-domain socket under these access rules.
+    public boolean usesSocket(List<String> hba) {
+        return logins.usesSocket(() -> hba);
+    }
+
+    public Credentials rewindRole() {
+        return logins.rewindRole();
+    }
+
+    /// Logs in as the agent does to its own server.
+    public Connection superuser(ServerAddress address) throws SQLException {
+        return Sql.open(superuserAt(address));
+    }
+
+    /// Whether `psql` can make the login of [#superuser] that has failed.
+    public boolean libpqAdmitsSuperuser(ServerAddress address, SQLException failure) {
+        if (Sql.isTimeout(failure)
+                || (Sql.isPasswordRefused(failure) && settings.superuser.password() != null)) {
+            return false;
+        }
+        try (RemoteSession _ = logins.openWithLibpq(superuserAt(address))) {
             return true;
         } catch (SQLException _) {
             return false;
         }
     }
 
-    private Sql.Target superuserAt(String host, int port) {
-        return logins.target(
-                        new ServerAddress(host, Integer.toString(port)),
-                        settings.superuser,
-                        settings.database)
-                .withTimeout(Duration.ofSeconds(15));
+    /// The first login also loads the driver and TLS, which is slow on a busy host.
+    private Sql.Target superuserAt(ServerAddress address) {
+        Sql.Target local = logins.local();
+        return (address.equals(local.address())
+                        ? local
+                        : logins.target(address, settings.superuser, settings.database))
+                .withTimeout(TIMEOUT);
     }
 
     /// Logs in as a standby does.
-    public void replicate(String host, int port) throws SQLException {
-        replicate(new ServerAddress(host, Integer.toString(port)));
-    }
-
     public void replicate(ServerAddress address) throws SQLException {
         var _ =
                 attempt(
-                        logins.replication(address).withTimeout(Duration.ofSeconds(15)),
+                        logins.replication(address).withTimeout(TIMEOUT),
                         session -> session.one("IDENTIFY_SYSTEM"));
     }
 
@@ -167,10 +191,6 @@ public final class LoginRehearsal {
     /// Whether the server cannot be reached.
     public static boolean isUnreachable(SQLException e) {
         return Sql.isTimeout(e) || String.valueOf(e.getSQLState()).startsWith("08");
-    }
-
-    public static boolean isTimeout(SQLException e) {
-        return Sql.isTimeout(e);
     }
 
     /// Returns the error as one line.

@@ -1,4 +1,4 @@
-package io.tamada.node;
+package io.tamada.node.doctor;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class CertificateAlarmsTest {
+class CertificateCheckTest {
     private static final String RAFT = "raft: {self_addr: '127.0.0.1:2'}";
 
     private final ManualTime time = new ManualTime();
-    private final CertificateAlarms alarms = new CertificateAlarms(time, Runnable::run);
+    private final CertificateCheck check = new CertificateCheck();
 
     @TempDir private Path directory;
     private Certificates authority;
@@ -45,13 +45,15 @@ class CertificateAlarmsTest {
                         .replace("VALID", valid.both().toString())
                         .replace("EXPIRED", expired.both().toString());
         time.advance(Duration.ofMinutes(1));
-        return alarms
-                .problems(
-                        new ConfigurationReader(
-                                        ShelfConfiguration.write(directory, text),
-                                        Map.of(),
-                                        DcsProviders.visibleTo(getClass().getClassLoader()))
-                                .read())
+        return check
+                .examine(
+                        DiagnosticContext.of(
+                                new ConfigurationReader(
+                                                ShelfConfiguration.write(directory, text),
+                                                Map.of(),
+                                                DcsProviders.visibleTo(getClass().getClassLoader()))
+                                        .read(),
+                                time))
                 .stream()
                 .map(problem -> problem.code() + ": " + problem.text())
                 .toList();

@@ -1,67 +1,37 @@
-package io.tamada.node;
+package io.tamada.node.doctor;
 
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.dcs.tls.CertificateExpiry;
 import io.tamada.dcs.tls.PemFiles;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.node.internal.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// Reports the certificates of the REST API, of the requests to other members and of the DCS, and
 /// their CAs, before they expire.
-final class CertificateAlarms {
-
-    private static final Duration INTERVAL = Duration.ofSeconds(10);
-
-    private final TimeSource time;
-    private final Executor background;
+final class CertificateCheck implements Check {
 
     /// The last usable content of each file, which is what the agent's connections use.
     private final Map<Path, List<X509Certificate>> loaded = new HashMap<>();
 
-    private Deadline next;
-    private boolean reading;
-    private volatile List<Problem> problems = List.of();
-
-    /// @param background reads the files, so that a disk that hangs does not hold up the HA loop
-    CertificateAlarms(TimeSource time, Executor background) {
-        this.time = time;
-        this.background = background;
-        this.next = Deadline.after(time, Duration.ZERO);
+    @Override
+    public Due due() {
+        return Due.PERIODICALLY;
     }
 
-    /// Returns the result of the last reading, and begins the next one if it is due.
-    synchronized List<Problem> problems(LocalConfiguration local) {
-        if (!reading && next.hasPassed()) {
-            reading = true;
-            background.execute(() -> {
-                try {
-                    problems = List.copyOf(read(local).findings(time.wall()));
-                } finally {
-                    finished();
-                }
-            });
-        }
-        return problems;
-    }
-
-    private synchronized void finished() {
-        reading = false;
-        next = Deadline.after(time, INTERVAL);
+    @Override
+    public List<Finding> examine(DiagnosticContext context) {
+        return read(context.local()).findings(context.time().wall());
     }
 
     private CertificateExpiry read(LocalConfiguration local) {

@@ -1,11 +1,12 @@
 package io.tamada.configuration;
 
-/// An error or warning about a configuration.
+/// An error or a warning at a place in a configuration file, as a compiler gives them. Its severity
+/// decides whether the agent starts.
 ///
 /// @param place the source location
 /// @param path the setting name; empty if the finding is not about one setting
 /// @param text the problem and how to fix it, without the location; never contains a secret
-public record Finding(Severity severity, Place place, String path, String text) {
+public record Diagnostic(Severity severity, Place place, String path, String text) {
 
     /// The severity of a finding.
     public enum Severity {

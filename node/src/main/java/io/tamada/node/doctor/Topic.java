@@ -1,0 +1,50 @@
+package io.tamada.node.doctor;
+
+import io.tamada.ha.model.Alarm.Severity;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
+
+/// What a finding about the host belongs to. `tamada doctor` shows it as the name of the check.
+enum Topic {
+    ADDRESSES("addresses"),
+    ARCHIVE("archive"),
+    CLOCK("clock"),
+    CONFIGURATION("configuration"),
+    DATA_DIRECTORY("data directory"),
+    DISK("disk"),
+    FENCING("fencing"),
+    HEALTH("health"),
+    LEASE_GUARD("lease guard"),
+    LIMITS("limits"),
+    MEMBERS("members"),
+    PG_HBA("pg_hba"),
+    PROGRAMS("programs"),
+    REPLICATION("replication"),
+    REST("rest"),
+    REWIND("rewind"),
+    SECRETS("secrets"),
+    SERVER("server"),
+    STORE("store"),
+    TLS("tls"),
+    WATCHDOG("watchdog");
+
+    private final String id;
+
+    Topic(String id) {
+        this.id = id;
+    }
+
+    /// The member will not start, or will not work correctly.
+    Finding problem(String what, String why, String remedy) {
+        return finding(Severity.CRITICAL, "", what, why, remedy);
+    }
+
+    Finding warning(String what, String why, String remedy) {
+        return finding(Severity.WARNING, "", what, why, remedy);
+    }
+
+    /// @param setting the dotted name of the setting, whose place the report adds; empty for none
+    Finding finding(Severity severity, String setting, String what, String why, String remedy) {
+        return new Finding(new AlarmCode(id, severity, id), severity, setting, what, why, remedy);
+    }
+}
