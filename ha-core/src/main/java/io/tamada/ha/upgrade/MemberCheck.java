@@ -1,11 +1,14 @@
 package io.tamada.ha.upgrade;
 
+import io.tamada.ha.model.Alarm.Severity;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.stream.Stream;
 
 /// What a member has found out about an upgrade: the response to `POST /upgrade`.
 ///
@@ -25,7 +28,7 @@ public record MemberCheck(
         long freeBytes,
         long freeWalBytes,
         SyncNeed sync,
-        List<Remark> remarks) {
+        List<Finding> findings) {
 
     /// What the primary's `synchronous_standby_names` requires, wherever it is set.
     ///
@@ -35,24 +38,22 @@ public record MemberCheck(
         public static final SyncNeed NONE = new SyncNeed(0, List.of());
     }
 
-    /// One finding.
-    ///
-    /// @param blocks whether it prevents the upgrade
-    /// @param code for a finding that a program acts on; otherwise empty
-    public record Remark(boolean blocks, String says, String advice, String code) {
-        /// The schema has failed its trial.
-        public static final String SCHEMA = "schema_trial_failed";
+    /// The upgrade must not begin.
+    public static final AlarmCode BLOCKED =
+            new AlarmCode("", Severity.CRITICAL, "The upgrade is not possible");
 
-        /// The operator has something to do after the upgrade.
-        public static final String AFTERWARDS = "work_after_upgrade";
+    public static final AlarmCode RISK =
+            new AlarmCode("", Severity.WARNING, "The upgrade has a risk");
 
-        public Remark(boolean blocks, String says, String advice) {
-            this(blocks, says, advice, "");
-        }
-    }
+    public static final AlarmCode SCHEMA =
+            new AlarmCode(
+                    "schema_trial_failed", Severity.WARNING, "The schema has failed its trial");
+
+    public static final AlarmCode AFTERWARDS =
+            new AlarmCode("work_after_upgrade", Severity.WARNING, "Work remains after the upgrade");
 
     public MemberCheck {
-        remarks = List.copyOf(remarks);
+        findings = List.copyOf(findings);
     }
 
     /// Returns the JSON form.
@@ -79,17 +80,17 @@ public record MemberCheck(
                                 "free_wal_bytes",
                                 freeWalBytes,
                                 "findings",
-                                remarks.stream()
+                                findings.stream()
                                         .map(each ->
                                                 Map.of(
                                                         "blocks",
-                                                        each.blocks(),
+                                                        each.isCritical(),
                                                         "says",
-                                                        each.says(),
+                                                        each.message(),
                                                         "advice",
-                                                        each.advice(),
+                                                        each.remedy(),
                                                         "code",
-                                                        each.code()))
+                                                        each.code().id()))
                                         .toList()));
         out.put("sync_count", sync.count());
         out.put("sync_standbys", sync.standbys());
@@ -100,15 +101,19 @@ public record MemberCheck(
     ///
     /// @throws IllegalArgumentException if a number is missing or invalid
     public static MemberCheck parse(ConfigDocument in) {
-        List<Remark> remarks = new ArrayList<>();
+        List<Finding> findings = new ArrayList<>();
         for (Object each : in.at("findings") instanceof List<?> list ? list : List.of()) {
             if (each instanceof Map<?, ?> fields) {
-                remarks.add(
-                        new Remark(
-                                !Boolean.FALSE.equals(fields.get("blocks")),
-                                String.valueOf(fields.get("says")),
-                                String.valueOf(fields.get("advice")),
-                                Objects.toString(fields.get("code"), "")));
+                AlarmCode code =
+                        Stream.of(SCHEMA, AFTERWARDS)
+                                .filter(known -> known.id().equals(fields.get("code")))
+                                .findFirst()
+                                .orElse(RISK);
+                findings.add(
+                        (Boolean.FALSE.equals(fields.get("blocks")) ? code : BLOCKED)
+                                .finding(
+                                        String.valueOf(fields.get("says")),
+                                        String.valueOf(fields.get("advice"))));
             }
         }
         return new MemberCheck(
@@ -126,7 +131,7 @@ public record MemberCheck(
                                 (int) number(in, "sync_count"),
                                 names.stream().map(String::valueOf).toList())
                         : SyncNeed.NONE,
-                remarks);
+                findings);
     }
 
     private static long number(ConfigDocument in, String name) {

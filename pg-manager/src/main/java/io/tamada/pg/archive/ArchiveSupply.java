@@ -28,11 +28,11 @@ final class ArchiveSupply {
     private final ArchiveCommands commands;
     private final Job job;
     private volatile @Nullable Place place;
-    private volatile @Nullable Finding finding;
+    private volatile @Nullable Result finding;
 
     private record Place(String command, Timeline timeline, Lsn position) {}
 
-    private record Finding(Place place, Problem problem) {}
+    private record Result(Place place, Problem problem) {}
 
     ArchiveSupply(Background background, DataDirectory data, ArchiveCommands commands) {
         this.data = data;
@@ -60,13 +60,13 @@ final class ArchiveSupply {
                     INTERVAL,
                     () -> {
                         Problem found = examine(now);
-                        finding = found == null ? null : new Finding(now, found);
+                        finding = found == null ? null : new Result(now, found);
                     });
         }
     }
 
     List<Problem> problems() {
-        Finding known = finding;
+        Result known = finding;
         return known != null && known.place().equals(place) ? List.of(known.problem()) : List.of();
     }
 

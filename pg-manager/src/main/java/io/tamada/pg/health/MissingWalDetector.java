@@ -52,7 +52,7 @@ public final class MissingWalDetector {
     private final Changes changes;
     private @Nullable Wait wait;
 
-    private @Nullable Finding finding;
+    private @Nullable Result finding;
     private @Nullable String error;
     private boolean delayed;
 
@@ -79,7 +79,7 @@ public final class MissingWalDetector {
     /// @param furthest the furthest segment at which recovery was seen; null if it was seen at none
     private record Wait(@Nullable String furthest, Source source, long sinceNanos) {}
 
-    private record Finding(String problem, boolean archive, long sinceNanos) {}
+    private record Result(String problem, boolean archive, long sinceNanos) {}
 
     public MissingWalDetector(
             Background background,
@@ -103,7 +103,7 @@ public final class MissingWalDetector {
 
     /// Returns the missing WAL; null if none is known to be missing.
     public synchronized @Nullable MissingWal missing() {
-        Finding known = finding;
+        Result known = finding;
         return known == null
                 ? null
                 : new MissingWal(
@@ -213,7 +213,7 @@ public final class MissingWalDetector {
             finding =
                     problem == null
                             ? null
-                            : new Finding(problem, about.source().archive(), time.nanos());
+                            : new Result(problem, about.source().archive(), time.nanos());
         }
         changes.notifyListeners();
     }

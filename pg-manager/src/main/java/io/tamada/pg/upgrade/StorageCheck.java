@@ -1,6 +1,7 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.ha.upgrade.MemberCheck.Remark;
+import io.tamada.ha.model.Finding;
+import io.tamada.ha.upgrade.MemberCheck;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
@@ -21,8 +22,8 @@ import java.util.regex.Pattern;
 ///
 /// @param from the major version of the data
 /// @param to the new major version
-/// @param remarks receives the findings
-record StorageCheck(DataDirectory cluster, int from, int to, List<Remark> remarks) {
+/// @param findings receives the findings
+record StorageCheck(DataDirectory cluster, int from, int to, List<Finding> findings) {
     private static final String MANUALLY = "use the manual procedure";
     private static final long MEGABYTE = 1 << 20;
     private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
@@ -33,11 +34,11 @@ record StorageCheck(DataDirectory cluster, int from, int to, List<Remark> remark
     record Space(long dataBytes, long freeBytes, long freeWalBytes) {}
 
     private void problem(String says, String advice) {
-        remarks.add(new Remark(true, says, advice));
+        findings.add(MemberCheck.BLOCKED.finding(says, advice));
     }
 
     private void warning(String says, String advice) {
-        remarks.add(new Remark(false, says, advice));
+        findings.add(MemberCheck.RISK.finding(says, advice));
     }
 
     void checkDirectories() throws IOException {
@@ -168,18 +169,18 @@ record StorageCheck(DataDirectory cluster, int from, int to, List<Remark> remark
         for (Map.Entry<FileStore, Long> volume : copy.entrySet()) {
             long usable = volume.getKey().getUsableSpace();
             if (usable < volume.getValue()) {
-                remarks.add(
-                        new Remark(
-                                cloned,
-                                "a clone of this member, as after a rollback, needs %d MB on %s beside the kept data%s, but only %d MB are free"
-                                        .formatted(
-                                                volume.getValue() / MEGABYTE,
-                                                volume.getKey(),
-                                                volume.getKey().equals(wal)
-                                                        ? ", including max_wal_size"
-                                                        : "",
-                                                usable / MEGABYTE),
-                                "free some space"));
+                findings.add(
+                        (cloned ? MemberCheck.BLOCKED : MemberCheck.RISK)
+                                .finding(
+                                        "a clone of this member, as after a rollback, needs %d MB on %s beside the kept data%s, but only %d MB are free"
+                                                .formatted(
+                                                        volume.getValue() / MEGABYTE,
+                                                        volume.getKey(),
+                                                        volume.getKey().equals(wal)
+                                                                ? ", including max_wal_size"
+                                                                : "",
+                                                        usable / MEGABYTE),
+                                        "free some space"));
             }
         }
         return new Space(

@@ -1,9 +1,9 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.ha.limits.PostgresVersions;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.upgrade.MemberCheck;
-import io.tamada.ha.upgrade.MemberCheck.Remark;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.archive.Archive;
@@ -85,7 +85,7 @@ final class UpgradeCheck {
     private final Set<String> members;
     private final boolean hasHook;
     private final Consumer<String> progress;
-    private final List<Remark> remarks = new ArrayList<>();
+    private final List<Finding> findings = new ArrayList<>();
     private int from;
     private int to;
     private StorageCheck.Space space = new StorageCheck.Space(0, 0, 0);
@@ -119,8 +119,8 @@ final class UpgradeCheck {
     /// @param leaderUrl null on the primary
     MemberCheck run(@Nullable String leaderUrl) throws InterruptedException {
         checkPrograms();
-        boolean runnable = remarks.isEmpty();
-        StorageCheck storage = new StorageCheck(cluster, from, to, remarks);
+        boolean runnable = findings.isEmpty();
+        StorageCheck storage = new StorageCheck(cluster, from, to, findings);
         attempt("the directories cannot be checked", storage::checkDirectories);
         attempt("the unarchived WAL cannot be checked", this::checkSpool);
         attempt(
@@ -157,7 +157,7 @@ final class UpgradeCheck {
                 space.freeBytes(),
                 space.freeWalBytes(),
                 sync,
-                remarks);
+                findings);
     }
 
     private UpgradeRecord.Programs target() {
@@ -179,11 +179,11 @@ final class UpgradeCheck {
     }
 
     private void problem(String says, String advice) {
-        remarks.add(new Remark(true, says, advice));
+        findings.add(MemberCheck.BLOCKED.finding(says, advice));
     }
 
     private void warning(String says, String advice) {
-        remarks.add(new Remark(false, says, advice));
+        findings.add(MemberCheck.RISK.finding(says, advice));
     }
 
     private void checkPrograms() throws InterruptedException {
@@ -431,7 +431,7 @@ final class UpgradeCheck {
         List<UpgradeWarning> warnings =
                 new PgUpgrade(settings, logins, old.binDir(), programs, next, user).check();
         if (primary) {
-            warnings.forEach(warning -> remarks.add(warning.remark()));
+            warnings.forEach(warning -> findings.add(warning.finding()));
         }
     }
 
@@ -457,12 +457,10 @@ final class UpgradeCheck {
             errors.add(Errors.text(e));
         }
         errors.forEach(error ->
-                remarks.add(
-                        new Remark(
-                                false,
+                findings.add(
+                        MemberCheck.SCHEMA.finding(
                                 "the schema did not load into version " + to + ": " + error,
-                                "install the current minor release of the new version, or change or drop that object; otherwise the upgrade probably fails and is rolled back",
-                                Remark.SCHEMA)));
+                                "install the current minor release of the new version, or change or drop that object; otherwise the upgrade probably fails and is rolled back")));
     }
 
     private void checkExtensions(Databases databases, Path sockets, String user)

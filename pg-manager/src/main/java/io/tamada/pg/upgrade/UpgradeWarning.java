@@ -1,6 +1,7 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.ha.upgrade.MemberCheck.Remark;
+import io.tamada.ha.model.Finding;
+import io.tamada.ha.upgrade.MemberCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -84,7 +85,7 @@ record UpgradeWarning(String text, String report, List<String> objects) {
     }
 
     /// Returns it for the operator, who never sees the file.
-    Remark remark() {
+    Finding finding() {
         String list = String.join(" ", objects).replaceAll("\\(oid=\\d+\\) ", "");
         if (list.length() > LIST_CHARS_MAX) {
             list =
@@ -92,16 +93,12 @@ record UpgradeWarning(String text, String report, List<String> objects) {
                             + " and more, which the leader's log names";
         }
         return report.equals(UNICODE_REPORT)
-                ? new Remark(
-                        false,
+                ? MemberCheck.AFTERWARDS.finding(
                         "the new version has another version of Unicode, so these relations can give wrong results or admit duplicates: "
                                 + list,
-                        "right after the upgrade, REINDEX these indexes, refresh these materialized views, and check the constraints and partitions of these tables",
-                        Remark.AFTERWARDS)
-                : new Remark(
-                        false,
+                        "right after the upgrade, REINDEX these indexes, refresh these materialized views, and check the constraints and partitions of these tables")
+                : MemberCheck.AFTERWARDS.finding(
                         ("pg_upgrade warns: " + text + " " + list).strip(),
-                        "see the release notes of the new version",
-                        Remark.AFTERWARDS);
+                        "see the release notes of the new version");
     }
 }

@@ -103,12 +103,12 @@ class PgUpgradeTest {
                             .check();
 
             assertThat(warnings)
-                    .map(UpgradeWarning::remark)
+                    .map(UpgradeWarning::finding)
                     .singleElement()
                     .satisfies(remark -> {
-                        assertThat(remark.blocks()).isFalse();
-                        assertThat(remark.says()).contains("Unicode", "shop public.people_name");
-                        assertThat(remark.advice()).contains("REINDEX");
+                        assertThat(remark.isCritical()).isFalse();
+                        assertThat(remark.message()).contains("Unicode", "shop public.people_name");
+                        assertThat(remark.remedy()).contains("REINDEX");
                     });
         }
     }

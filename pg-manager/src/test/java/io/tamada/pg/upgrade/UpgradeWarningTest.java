@@ -37,7 +37,7 @@ class UpgradeWarningTest {
                         folder);
 
         assertThat(warnings)
-                .map(warning -> warning.remark().says())
+                .map(warning -> warning.finding().message())
                 .containsExactly(
                         "pg_upgrade warns: These are odd: odd.txt In database: shop public.orders",
                         "pg_upgrade warns: a directory is misplaced",
@@ -49,7 +49,7 @@ class UpgradeWarningTest {
         List<String> indexes = IntStream.range(0, 500).mapToObj(i -> "public.index" + i).toList();
         UpgradeWarning warning = new UpgradeWarning("text", "unicode_dependent_rels.txt", indexes);
 
-        assertThat(warning.remark().says()).hasSizeLessThan(1000).contains("index0 ", "log");
+        assertThat(warning.finding().message()).hasSizeLessThan(1000).contains("index0 ", "log");
         assertThat(warning.whole()).contains(indexes);
     }
 }

@@ -10,6 +10,7 @@ import io.tamada.ha.limits.PostgresVersions;
 import io.tamada.ha.limits.Sizes;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -124,16 +125,16 @@ final class UpgradePlanner {
             try {
                 MemberCheck check = MemberCheck.parse(ConfigDocument.of(Json.parseObject(body)));
                 checks.put(name, check);
-                check.remarks()
+                check.findings()
                         .forEach(each ->
                                 verdicts.add(
                                         new Verdict(
-                                                each.blocks()
+                                                each.isCritical()
                                                         ? Verdict.Level.PROBLEM
                                                         : Verdict.Level.WARNING,
                                                 name.value(),
-                                                each.says(),
-                                                each.advice())));
+                                                each.message(),
+                                                each.remedy())));
             } catch (IllegalArgumentException e) {
                 problem(
                         name,
@@ -330,16 +331,16 @@ final class UpgradePlanner {
     /// Returns what the members' checks leave to do after the upgrade; empty for nothing.
     String afterwards() {
         return checks.values().stream()
-                .flatMap(check -> check.remarks().stream())
-                .filter(remark -> remark.code().equals(MemberCheck.Remark.AFTERWARDS))
-                .map(remark -> remark.says() + "; " + remark.advice())
+                .flatMap(check -> check.findings().stream())
+                .filter(found -> found.code().equals(MemberCheck.AFTERWARDS))
+                .map(Finding::text)
                 .collect(Collectors.joining("; "));
     }
 
     boolean hasSchemaErrors() {
         return checks.values().stream()
-                .flatMap(check -> check.remarks().stream())
-                .anyMatch(remark -> remark.code().equals(MemberCheck.Remark.SCHEMA));
+                .flatMap(check -> check.findings().stream())
+                .anyMatch(found -> found.code().equals(MemberCheck.SCHEMA));
     }
 
     /// Returns the `max_locks_per_transaction` that keeps the configured capacity; empty if the

@@ -2,7 +2,7 @@ package io.tamada.pg.config.trial;
 
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.config.file.ConfigFiles;
-import io.tamada.pg.config.trial.Verdict.Refusal;
+import io.tamada.pg.config.trial.Verdict.RefusedCommand;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandRunner;
@@ -32,16 +32,16 @@ final class CommandTrial {
 
     private CommandTrial() {}
 
-    static List<Refusal> refusals(
+    static List<RefusedCommand> refusals(
             DataDirectory data, ConfigFiles files, Map<String, String> commands)
             throws InterruptedException {
-        List<Refusal> found = new ArrayList<>();
+        List<RefusedCommand> found = new ArrayList<>();
         for (Map.Entry<String, String> wanted : commands.entrySet()) {
             String name = wanted.getKey();
             if (data.hasData() && cannotRun(data, name, wanted.getValue())) {
                 String previous = files.writtenRecoverySetting(name);
                 found.add(
-                        new Refusal(
+                        new RefusedCommand(
                                 name,
                                 wanted.getValue(),
                                 cannotRun(data, name, previous) ? "" : previous));

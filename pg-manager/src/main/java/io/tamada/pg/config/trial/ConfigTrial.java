@@ -59,7 +59,7 @@ final class ConfigTrial {
         List<String> corrections = new ArrayList<>(candidate.problems());
         ServerConfig valid = withValidValues(candidate, corrections);
         ServerConfig good = lastGood;
-        List<Verdict.Refusal> commands =
+        List<Verdict.RefusedCommand> commands =
                 settings.trialStart
                         ? CommandTrial.refusals(data, files, candidate.commands())
                         : List.of();

@@ -206,13 +206,13 @@ public final class Trials implements AutoCloseable {
     public RecoverySettings usable(RecoverySettings wanted) {
         Verdict verdict = verdict(MemberRole.REPLICA);
         RecoverySettings result = wanted;
-        for (Verdict.Refusal refusal :
-                verdict == null ? List.<Verdict.Refusal>of() : verdict.refusedCommands()) {
+        for (Verdict.RefusedCommand refusal :
+                verdict == null ? List.<Verdict.RefusedCommand>of() : verdict.refusedCommands()) {
             if (refusal.command().equals(wanted.parameters().get(refusal.name()))) {
                 result =
-                        refusal.instead().isEmpty()
+                        refusal.previous().isEmpty()
                                 ? result.without(refusal.name())
-                                : result.with(refusal.name(), refusal.instead());
+                                : result.with(refusal.name(), refusal.previous());
             }
         }
         return result;

@@ -18,7 +18,7 @@ public record Verdict(
         List<Rejection> rejections,
         List<String> warnings,
         TrialOutcome outcome,
-        List<Refusal> refusedCommands) {
+        List<RefusedCommand> refusedCommands) {
 
     /// Settings that stay out, and why.
     public record Rejection(Set<String> settings, String reason) {
@@ -30,8 +30,8 @@ public record Verdict(
 
     /// A command that stays out.
     ///
-    /// @param instead the previous command; empty if there is none that works
-    public record Refusal(String name, String command, String instead) {
+    /// @param previous the command that is used instead; empty if there is none that works
+    public record RefusedCommand(String name, String command, String previous) {
 
         /// The command is not quoted, because it may contain a password.
         Rejection rejection() {
@@ -54,7 +54,9 @@ public record Verdict(
 
     /// Returns a message for each setting or command that stays out.
     public Stream<String> rejectionTexts() {
-        return Stream.concat(rejections.stream(), refusedCommands.stream().map(Refusal::rejection))
+        return Stream.concat(
+                        rejections.stream(),
+                        refusedCommands.stream().map(RefusedCommand::rejection))
                 .map(Rejection::text);
     }
 }
