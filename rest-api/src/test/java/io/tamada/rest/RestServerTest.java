@@ -22,18 +22,17 @@ import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailoverRequest;
-import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.RestartFilter;
-import io.tamada.ha.model.Tags;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.RawHttp.Answer;
 import io.tamada.rest.endpoint.ReadEndpoints;
+import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.StoreNetwork;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -47,7 +46,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -66,6 +64,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RestServerTest {
 
     private static final Duration TTL = Duration.ofSeconds(30);
+
+    private static final String STANDBY =
+            "{\"state\": \"running\", \"role\": \"replica\", \"xlog\": {\"received_location\": 7}, \"tags\": {%s}}";
 
     private final FakeNode node = new FakeNode();
     private final AtomicInteger reloads = new AtomicInteger();
@@ -91,18 +92,7 @@ class RestServerTest {
                 node.keys.dcs(PG1, TTL, node.time.jumping(), StoreNetwork.PERFECT);
         write(node.store, member(PG0));
         write(other, member(PG1));
-        node.peerAnswers.put(
-                PG1,
-                new PeerAnswer.Answered(
-                        true,
-                        Lsn.of(7),
-                        null,
-                        Tags.NONE,
-                        false,
-                        null,
-                        false,
-                        Lineage.UNKNOWN,
-                        Set.of()));
+        node.documents.put("pg1/patroni", STANDBY.formatted(""));
         node.look();
     }
 
@@ -507,6 +497,67 @@ class RestServerTest {
     }
 
     @Test
+    void anAbandonedSwitchoverSaysWhyAndIsInTheHistory() throws Exception {
+        String why = "pg1 did not become a synchronous standby within 20 s";
+        MemberExtras tamada = MemberExtras.builder().software("tamada").build();
+        write(new DcsEntry.Member(MemberStatus.builder(PG0).extra(tamada).build()));
+        node.look();
+        node.onWake =
+                () -> {
+                    try {
+                        node.journal.add(
+                                new JournalEntry(
+                                        1,
+                                        node.time.wall(),
+                                        "",
+                                        "clear_request",
+                                        "clearing the request: " + why,
+                                        List.of(),
+                                        "applied",
+                                        1,
+                                        Map.of()));
+                        write(new DcsEntry.Failover(null));
+                    } catch (InterruptedException e) {
+                        throw new IllegalStateException(e);
+                    }
+                };
+        String path = post("/switchover?async=true", "{\"leader\": \"pg0\"}").header("Location");
+
+        Eventually.await(
+                "the outcome", TTL, () -> !RawHttp.get(address, path).body().contains("null"));
+        assertThat(RawHttp.get(address, path).body())
+                .contains("\"Switchover failed: " + why + "\"");
+        assertThat(RawHttp.get(address, "/leader-changes").body())
+                .contains("\"kind\": \"abandoned\", \"reason\": \"" + why + "\"");
+    }
+
+    @Test
+    void aCommandRunsOnlyWhileItsConfirmedPlanHolds() throws Exception {
+        String query = "?action=switchover&candidate=pg1&scheduled=true";
+        String confirmed =
+                query
+                        + "&basis="
+                        + Json.parseObject(RawHttp.get(address, "/plan" + query).body())
+                                .get("basis");
+        String body =
+                "{\"leader\": \"pg0\", \"candidate\": \"pg1\", \"scheduled_at\": \"%s-01-01T12:00Z\"}";
+        assertThat(post("/switchover" + confirmed, body.formatted(2050)).status()).isEqualTo(202);
+        node.look();
+
+        Answer second = post("/switchover" + confirmed + "&async=true", body.formatted(2060));
+        assertThat(second.status()).isEqualTo(409);
+        assertThat(second.header("Tamada-Error")).isEqualTo("conflict");
+        assertThat(RawHttp.get(address, "/cluster").body()).contains("2050-01-01");
+    }
+
+    @Test
+    void aSwitchoverToTheLeaderIsInvalid() throws Exception {
+        Answer answer = post("/switchover", "{\"leader\": \"pg0\", \"member\": \"pg0\"}");
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.body()).isEqualTo("Switchover target and source are the same");
+    }
+
+    @Test
     void aWishThatWasNotAnsweredIsNotCalledRefused() throws Exception {
         StoreNetwork forgetful =
                 call ->
@@ -568,21 +619,10 @@ class RestServerTest {
 
     @Test
     void peersMustBeFit() throws Exception {
-        node.peerAnswers.put(
-                PG1,
-                new PeerAnswer.Answered(
-                        true,
-                        Lsn.of(7),
-                        null,
-                        new Tags(Map.of("nofailover", true)),
-                        false,
-                        null,
-                        false,
-                        Lineage.UNKNOWN,
-                        Set.of()));
+        node.documents.put("pg1/patroni", STANDBY.formatted("\"nofailover\": true"));
         assertThat(post("/switchover", "{\"leader\": \"pg0\"}").body())
                 .isEqualTo("switchover is not possible: no good candidates have been found");
-        node.peerAnswers.clear();
+        node.documents.clear();
         assertThat(post("/failover", "{\"candidate\": \"pg1\"}").body())
                 .isEqualTo("failover is not possible: no good candidates have been found");
     }
@@ -592,6 +632,7 @@ class RestServerTest {
         write(new DcsEntry.Config(ConfigDocument.of(Map.of("synchronous_mode", true))));
         assertThat(post("/switchover", "{\"leader\": \"pg0\"}").body())
                 .isEqualTo("switchover is not possible: can not find sync_standby");
+        node.documents.put("pg1/patroni", STANDBY.formatted("\"nosync\": true"));
         assertThat(post("/switchover", "{\"leader\": \"pg0\", \"candidate\": \"pg1\"}").body())
                 .isEqualTo("candidate name does not match with sync_standby");
     }

@@ -10,6 +10,7 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.internal.MemberExtras;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,6 +95,7 @@ class VerdictTest {
 
     @Test
     void aPlanNamesWhatIsMissingWithoutTheLastStandby() throws IOException {
+        node.documents.put("pg1/patroni", STANDBY.formatted(END));
         assertThat(get("/plan?action=restart&member=pg1"))
                 .contains("\"possible\": true", "no_failover")
                 .doesNotContain("commits_");
@@ -159,6 +161,8 @@ class VerdictTest {
 
     @Test
     void onlyAMissingMemberIsRemoved() throws IOException {
+        MemberExtras tamada = MemberExtras.builder().software("tamada").build();
+        view.member(MemberStatus.builder(Statuses.PG0).extra(tamada).build());
         node.status =
                 Statuses.primary()
                         .at(node.time)

@@ -6,9 +6,10 @@ import io.tamada.client.ClientException.Unavailable;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.Reason;
-import io.tamada.client.internal.RemovalPlan.Refuse;
-import io.tamada.client.internal.RemovalPlan.Wait;
 import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.dcs.plan.internal.RemovalPlan;
+import io.tamada.dcs.plan.internal.RemovalPlan.Refuse;
+import io.tamada.dcs.plan.internal.RemovalPlan.Wait;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberName;
@@ -79,8 +80,8 @@ public final class MemberRemoval {
                 throw new InvalidRequest(Reason.ACCESS_DENIED, failure(leader, trial));
             }
         }
-        if (first instanceof Refuse(Reason reason, String message)) {
-            throw new InvalidRequest(reason, message);
+        if (first instanceof Refuse(ErrorCode code, String message)) {
+            throw new InvalidRequest(Refusal.reason(code), message);
         }
         return null;
     }
@@ -126,8 +127,8 @@ public final class MemberRemoval {
 
     private boolean take(RemovalPlan plan) {
         switch (plan.next()) {
-            case Refuse(Reason reason, String message) -> {
-                result = Results.refused(reason, message);
+            case Refuse(ErrorCode code, String message) -> {
+                result = Results.refused(Refusal.reason(code), message);
                 return true;
             }
             case RemovalPlan.Finished() -> {
@@ -162,7 +163,9 @@ public final class MemberRemoval {
         if (announced.add(wait.until())) {
             access.progress().step("Waiting until " + wait.until());
         }
-        result = Results.refused(wait.otherwise().reason(), wait.otherwise().message());
+        result =
+                Results.refused(
+                        Refusal.reason(wait.otherwise().code()), wait.otherwise().message());
     }
 
     /// @return false if the DCS has refused the write
@@ -214,7 +217,7 @@ public final class MemberRemoval {
     }
 
     private RemovalPlan observe(GroupView view) {
-        MemberStatus key = RemovalPlan.key(view, name);
+        MemberStatus key = RemovalPlan.key(view.view(), name);
         MemberStatus leader = view.leader();
         if (key != null) {
             lastKey = key;
@@ -222,8 +225,13 @@ public final class MemberRemoval {
         boolean embedded = access.dcs().isEmbedded();
         return new RemovalPlan(
                 name,
-                view,
-                key == null ? null : status(key),
+                view.view(),
+                view.settings(),
+                switch (key == null ? null : status(key)) {
+                    case RestReply.Answered _ -> RemovalPlan.Agent.RESPONDS;
+                    case RestReply.Unreachable _ -> RemovalPlan.Agent.UNREACHABLE;
+                    case null, default -> RemovalPlan.Agent.UNKNOWN;
+                },
                 leader == null ? null : status(leader).report(),
                 embedded ? access.dcs().storeServers() : List.of(),
                 embedded ? access.dcs().serverOwners() : Map.of(),

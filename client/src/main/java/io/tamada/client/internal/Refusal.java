@@ -1,9 +1,11 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.Changed;
+import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Reason;
 import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.dcs.plan.internal.Plan;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -78,8 +80,21 @@ public final class Refusal {
             case RESULT_UNKNOWN -> Results.unknown(Reason.TIMED_OUT, Changed.MAYBE, message);
             case FAILED -> Results.failed(Reason.FAILED, Changed.MAYBE, message);
             case NOTHING_TO_DO -> Results.already(message);
-            // The others have changed nothing, and have a reason of the same name.
-            default -> Results.refused(Reason.valueOf(code.name()), message);
+            default -> Results.refused(reason(code), message);
+        };
+    }
+
+    /// The codes that mean that nothing was changed have a reason of the same name.
+    static Reason reason(ErrorCode code) {
+        return Reason.valueOf(code.name());
+    }
+
+    /// @throws InvalidRequest if the plan is a refusal
+    public static Plan.Ready requireReady(Plan plan) {
+        return switch (plan) {
+            case Plan.Ready ready -> ready;
+            case Plan.Refused(ErrorCode code, String message, _) ->
+                    throw new InvalidRequest(reason(code), message);
         };
     }
 }

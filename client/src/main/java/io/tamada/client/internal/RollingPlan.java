@@ -3,7 +3,7 @@ package io.tamada.client.internal;
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.Reason;
 import io.tamada.client.RestartStep;
-import io.tamada.dcs.health.internal.ActionPlan;
+import io.tamada.dcs.plan.internal.MemberPlans;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
 import java.util.ArrayList;
@@ -111,8 +111,7 @@ public record RollingPlan(GroupView view, List<MemberStatus> needed) {
     /// Returns whether it is asynchronous, or another member can be the synchronous standby.
     boolean isDispensable(MemberStatus standby) {
         return !isSynchronous(standby)
-                || view.members().stream()
-                        .anyMatch(m -> ActionPlan.canReplace(m, standby, view.view()));
+                || MemberPlans.hasReplacement(List.of(standby), view.view(), view.settings());
     }
 
     /// @throws InvalidRequest unless it is [dispensable][#isDispensable]

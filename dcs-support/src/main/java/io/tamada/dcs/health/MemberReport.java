@@ -193,6 +193,12 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
         return own().containsKey("unfenced");
     }
 
+    /// Whether the member, as the leader, makes the candidate of a switchover synchronous first.
+    /// Patroni and releases up to 0.7.0 do not. It says so only in synchronous mode.
+    public boolean makesCandidateSynchronous() {
+        return own().containsKey("makes_candidate_synchronous");
+    }
+
     /// Returns the running long task; null for none.
     public @Nullable String task() {
         return text(own(), "task");

@@ -14,6 +14,8 @@ public enum ChangeKind {
     RESTART,
     /// The cluster got its first primary, by a bootstrap or as a former standby cluster.
     PROMOTION,
+    /// A switchover or failover was requested and given up, so the leader did not change.
+    ABANDONED,
     /// The available journals do not say.
     UNKNOWN;
 

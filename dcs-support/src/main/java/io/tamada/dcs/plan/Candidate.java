@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A member that a switchover or a failover could promote.
 ///
-/// @param isAllowed false if a request that names it is refused
+/// @param isAllowed false if it is tagged `nofailover`
 /// @param lagBytes how much WAL it lacks of the most that any member is known to have had; null if
 ///   it does not respond
 /// @param losesMore whether a failover to it can lose commits that the best candidate has

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.health.ClusterHealth.State;
-import io.tamada.dcs.health.internal.ActionPlan;
 import io.tamada.dcs.health.internal.Claim;
 import io.tamada.dcs.health.internal.FailoverTime;
 import io.tamada.dcs.health.internal.HealthFacts;
+import io.tamada.dcs.plan.internal.MemberPlans;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
@@ -660,12 +660,7 @@ class ClusterHealthTest {
     }
 
     private String planToRestart(MemberName name) {
-        return Json.compact(
-                ActionPlan.of(
-                        ActionPlan.Action.RESTART,
-                        name.value(),
-                        facts(),
-                        ClusterHealth.of(facts()).failover()));
+        return MemberPlans.restart(facts(), List.of(name.value()), false).toString();
     }
 
     @Test

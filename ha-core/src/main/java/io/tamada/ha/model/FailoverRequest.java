@@ -35,6 +35,11 @@ public sealed interface FailoverRequest {
     /// @param instant null if the text is not a valid timestamp
     record Schedule(String text, @Nullable Instant instant) {}
 
+    /// Returns whether it is a switchover with a scheduled time.
+    default boolean isScheduled() {
+        return this instanceof Switchover switchover && switchover.scheduledAt() != null;
+    }
+
     /// Returns the site to which a switchover goes; null unless it names one.
     default @Nullable String site() {
         return this instanceof Switchover(_, MemberName to, _, _) && to != null

@@ -5,10 +5,13 @@ import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.health.internal.Claim;
 import io.tamada.dcs.health.internal.FailoverTime;
 import io.tamada.dcs.health.internal.HealthFacts;
+import io.tamada.dcs.plan.internal.Survey;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
@@ -22,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Asks the other members for their status and judges the cluster. It runs only on request, and
@@ -29,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class HealthSurvey {
 
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
+
+    /// As long as the members wait for each other in an election.
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private static final long VALID_NANOS = Duration.ofMillis(500).toNanos();
 
@@ -144,24 +151,36 @@ final class HealthSurvey {
                         : view,
                 status.settings(),
                 status.storeReachable() && status.isViewFreshAt(node.time().nanos()),
-                this::ask);
+                (members, path) -> ask(members, path, PEER_TIMEOUT));
     }
 
-    private List<MemberReport> ask(List<MemberStatus> members, String path) {
+    /// Asks some members for their positions of this moment, which a plan needs.
+    HealthFacts fresh(ClusterView view, ClusterSettings settings, Predicate<MemberName> asked) {
+        HaStatus status = node.status();
+        return new HealthFacts(
+                status.scope(),
+                view,
+                settings,
+                status.storeReachable(),
+                Survey.of(view, asked, members -> ask(members, HealthFacts.FRESH, PROBE_TIMEOUT)));
+    }
+
+    private List<MemberReport> ask(List<MemberStatus> members, String path, Duration timeout) {
         return all.ask(
                 members,
-                member -> ask(member, path),
+                member -> ask(member, path, timeout),
                 () -> MemberReport.unreachable("the request was cancelled"));
     }
 
-    private MemberReport ask(MemberStatus member, String path) throws InterruptedException {
+    private MemberReport ask(MemberStatus member, String path, Duration timeout)
+            throws InterruptedException {
         if (all.isSelf(member)) {
             return own.apply(
                     path.equals(HealthFacts.FRESH)
                             ? node.freshStatus(PEER_TIMEOUT)
                             : node.status());
         }
-        return switch (all.send(member, "GET", "/" + path, null, PEER_TIMEOUT)) {
+        return switch (all.send(member, "GET", "/" + path, null, timeout)) {
             case MemberRelay.Reply.Answered(_, _, String text) -> MemberReport.parse(text);
             case MemberRelay.Reply.Silent(String problem) -> MemberReport.unreachable(problem);
         };

@@ -2,6 +2,7 @@ package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.journal.AbandonedRequests;
 import io.tamada.dcs.journal.JournalRecord;
 import io.tamada.dcs.journal.JournalSummary;
 import io.tamada.dcs.journal.LeaderChanges;
@@ -13,6 +14,7 @@ import io.tamada.rest.MemberRelay.Reply;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +35,7 @@ record LeaderChangesEndpoint(HaNode node) {
                         "Asks all members for their journals, and explains the last 20 changes of the leader as `tamadactl why` does.")
                 .answers(
                         200,
-                        "The `changes`, newest first, each with `from`, `to`, `at`, `kind`, `reason`, `timeline_switch` and `steps`. What is unknown is null, or the kind `unknown`. The other kinds are `switchover`, `handover`, `failover`, `restart` and `promotion`. `unavailable` names the members that did not return their journal.")
+                        "The `changes`, newest first, each with `from`, `to`, `at`, `kind`, `reason`, `timeline_switch` and `steps`. What is unknown is null, or the kind `unknown`. The other kinds are `switchover`, `handover`, `failover`, `restart`, `promotion`, and `abandoned` for a request that the member `from` has given up. `unavailable` names the members that did not return their journal.")
                 .answers(503, ReadEndpoints.UNINFORMED);
     }
 
@@ -57,10 +59,12 @@ record LeaderChangesEndpoint(HaNode node) {
         }
         records.sort(JournalRecord.ORDER);
         TimelineHistory history = Objects.requireNonNullElse(view.history(), TimelineHistory.EMPTY);
+        List<LeaderChanges.Change> changes = new ArrayList<>(LeaderChanges.of(history, records));
+        AbandonedRequests.in(records).forEach(abandoned -> insert(abandoned, changes));
         Map<String, Object> document = new LinkedHashMap<>();
         document.put(
                 "changes",
-                LeaderChanges.of(history, records).reversed().stream()
+                changes.reversed().stream()
                         .limit(CHANGES_MAX)
                         .map(LeaderChangesEndpoint::change)
                         .toList());
@@ -68,7 +72,19 @@ record LeaderChangesEndpoint(HaNode node) {
         return Response.json(200, document);
     }
 
-    private Optional<List<JournalRecord>> journal(MemberStatus member) throws InterruptedException {
+    /// Some changes have no time, so the list cannot be sorted.
+    private static void insert(LeaderChanges.Change abandoned, List<LeaderChanges.Change> changes) {
+        Instant at = Objects.requireNonNull(abandoned.summary().since());
+        int index = changes.size();
+        while (index > 0
+                && Objects.requireNonNullElse(changes.get(index - 1).summary().since(), at)
+                        .isAfter(at)) {
+            index--;
+        }
+        changes.add(index, abandoned);
+    }
+
+    Optional<List<JournalRecord>> journal(MemberStatus member) throws InterruptedException {
         String name = member.name().value();
         AllMembers members = new AllMembers(node);
         if (members.isSelf(member)) {

@@ -97,11 +97,12 @@ final class MembersEndpoint {
         };
     }
 
-    /// Returns the query without `async`, which this member has already handled.
+    /// Returns the query without `async` and `basis`, which this member has already handled.
     private static String query(Request request) {
         String query =
                 Stream.concat(request.query().keySet().stream(), request.flags().stream())
-                        .filter(name -> !name.equals(Operations.ASYNC))
+                        .filter(name ->
+                                !name.equals(Operations.ASYNC) && !name.equals(PlanEndpoint.BASIS))
                         .distinct()
                         .map(name ->
                                 encoded(name)

@@ -1,52 +1,236 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.health.internal.ActionPlan;
-import io.tamada.dcs.health.internal.ActionPlan.Action;
+import io.tamada.dcs.health.internal.HealthFacts;
+import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.dcs.plan.Candidate;
+import io.tamada.dcs.plan.Consequence;
+import io.tamada.dcs.plan.Consequence.Severity;
+import io.tamada.dcs.plan.internal.Candidates;
+import io.tamada.dcs.plan.internal.ClusterPlans;
+import io.tamada.dcs.plan.internal.LeaderChangePlan;
+import io.tamada.dcs.plan.internal.MemberPlans;
+import io.tamada.dcs.plan.internal.Plan;
+import io.tamada.dcs.plan.internal.RemovalPlan;
 import io.tamada.ha.HaNode;
+import io.tamada.ha.HaStatus;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.MemberName;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// Says what an action would cost, without taking it.
+/// Shows the plan of an action, and keeps a command from running if its plan has changed since.
 record PlanEndpoint(HaNode node, HealthSurvey survey) {
+
+    static final String BASIS = "basis";
+
+    private static final Duration VIEW_WAIT = Duration.ofMillis(500);
+
+    private enum Action {
+        SWITCHOVER,
+        FAILOVER,
+        CANCEL_SWITCHOVER,
+        PAUSE,
+        RESUME,
+        RESTART,
+        CANCEL_RESTART,
+        REINITIALIZE,
+        REMOVE_MEMBER;
+
+        boolean changesLeader() {
+            return this == SWITCHOVER || this == FAILOVER;
+        }
+
+        boolean needsMember() {
+            return compareTo(RESTART) >= 0;
+        }
+    }
 
     private static final String ACTIONS =
             Stream.of(Action.values())
-                    .map(action -> "`" + action.code() + "`")
+                    .map(action -> "`" + code(action) + "`")
                     .collect(Collectors.joining(", "));
+
+    /// @param name the member or the candidate; null for none
+    private record Query(
+            Action action, @Nullable MemberName name, boolean scheduled, HealthFacts facts) {
+
+        boolean needsCandidate() {
+            return action == Action.FAILOVER
+                    || facts.view().leaderName() == null
+                    || facts.settings().paused();
+        }
+
+        @Nullable MemberName candidate() {
+            return name == null && needsCandidate() ? new Candidates(facts).best() : name;
+        }
+
+        Plan plan() {
+            String member = String.valueOf(name);
+            return switch (action) {
+                case SWITCHOVER, FAILOVER -> leaderChange();
+                case CANCEL_SWITCHOVER -> ClusterPlans.cancelSwitchover(facts.view());
+                case PAUSE -> ClusterPlans.pause(facts.view());
+                case RESUME -> ClusterPlans.resume();
+                case RESTART -> MemberPlans.restart(facts, List.of(member), scheduled);
+                case CANCEL_RESTART -> MemberPlans.cancelRestart(facts, member);
+                case REINITIALIZE -> MemberPlans.reinitialize(facts, List.of(member));
+                case REMOVE_MEMBER -> RemovalPlan.ofSlots(facts, MemberName.of(member));
+            };
+        }
+
+        private Plan leaderChange() {
+            MemberName leader = facts.view().leaderName();
+            MemberName candidate = candidate();
+            FailoverRequest request;
+            if (action == Action.SWITCHOVER && leader != null) {
+                var at = scheduled ? new FailoverRequest.Schedule("", null) : null;
+                request = new FailoverRequest.Switchover(leader, candidate, at);
+            } else if (action == Action.SWITCHOVER) {
+                return LeaderChangePlan.NO_LEADER;
+            } else if (candidate != null) {
+                request = new FailoverRequest.Failover(candidate);
+            } else {
+                return new Plan.Refused(
+                        ErrorCode.NO_CANDIDATE, "No member that may be promoted responds.");
+            }
+            return new LeaderChangePlan(facts, request, true).plan();
+        }
+    }
 
     static Operation operation() {
         return Operation.of(
-                        "Asks all members, and returns what an action would cost and what it would replace. Changes nothing.")
+                        "Asks all members, and returns what an action would do and cost. Changes nothing. To run only what was confirmed, add the same parameters and the plan's `basis` to the query of the command. If the plan has a new effect or is no longer possible, the command then responds with 409.")
                 .query("action", "One of " + ACTIONS + ".")
                 .query("member", "The member to restart, reinitialize or remove.")
+                .query("candidate", "The member to promote. Default: the best one.")
+                .query("scheduled", "If `true`, plans a switchover or restart for later.")
                 .answers(
                         200,
-                        "Whether the action is `possible`, and its `effects`, each with a `code`, a `severity` and a `message`. Also the `leader`, the `candidates`, `needs_candidate` and `can_schedule`.")
+                        "Whether the action is `possible`, its `steps`, its `basis`, and its `effects`, each with a `code`, a `severity`, a `message` and `needs_confirmation`. Also the `leader`, `needs_candidate`, `can_schedule`, the planned `candidate`, the `best_candidate` and all `candidates`, best first, each with `name`, `allowed`, `lag_bytes`, `loses_more` and a `summary`.")
                 .answers(400, "The action is unknown, or the member is not named.")
                 .answers(503, ReadEndpoints.UNINFORMED);
     }
 
     Response get(Request request) throws InterruptedException {
+        return Objects.requireNonNull(
+                planned(request, (query, plan) -> Response.json(200, document(query, plan))));
+    }
+
+    /// Returns null if the command may run: it names no plan, or that plan still holds.
+    @Nullable Response refusalOfChangedPlan(Request command) throws InterruptedException {
+        String basis = command.parameter(BASIS);
+        return basis == null
+                ? null
+                : planned(
+                        command,
+                        (_, plan) ->
+                                plan instanceof Plan.Ready now && now.isCoveredBy(basis)
+                                        ? null
+                                        : Response.error(409, ErrorCode.CONFLICT, Plan.CHANGED));
+    }
+
+    private @Nullable Response planned(
+            Request request, BiFunction<Query, Plan, @Nullable Response> present)
+            throws InterruptedException {
         Action action =
                 Stream.of(Action.values())
-                        .filter(each -> each.code().equals(request.parameter("action")))
+                        .filter(each -> code(each).equals(request.parameter("action")))
                         .findFirst()
                         .orElse(null);
-        String member = Objects.requireNonNullElse(request.parameter("member"), "");
         if (action == null) {
             return Response.text(400, "action must be one of " + ACTIONS);
         }
-        if (action.needsMember() && member.isEmpty()) {
-            return Response.text(400, "member must be the name of a member");
+        String key = action.needsMember() ? "member" : "candidate";
+        String name = Objects.requireNonNullElse(request.parameter(key), "");
+        if (name.equals(MemberName.RESERVED) || (name.isBlank() && action.needsMember())) {
+            return Response.text(400, key + " must be the name of a member");
         }
-        if (node.status().view() == null) {
+        HaStatus status = node.clusterStatus(VIEW_WAIT);
+        ClusterView view = status.view();
+        if (view == null) {
             return ReadEndpoints.NO_VIEW;
         }
-        HealthSurvey.Result now = survey.current();
-        return Response.json(
-                200, ActionPlan.of(action, member, now.facts(), now.health().failover()));
+        Query query =
+                new Query(
+                        action,
+                        name.isBlank() ? null : MemberName.of(name),
+                        request.isAsked("scheduled"),
+                        survey.fresh(view, status.settings(), _ -> true));
+        return present.apply(query, query.plan());
+    }
+
+    private static Map<String, @Nullable Object> document(Query query, Plan plan) {
+        HealthFacts facts = query.facts();
+        List<Consequence> effects = new ArrayList<>();
+        if (!facts.dcsReachable()) {
+            effects.add(
+                    new Consequence(
+                            Severity.WARNING,
+                            "outdated",
+                            "The DCS is unreachable, so this plan may be outdated."));
+        }
+        switch (plan) {
+            case Plan.Refused(ErrorCode code, String message, _) ->
+                    effects.add(new Consequence(Severity.CRITICAL, code.text(), message));
+            case Plan.Ready ready -> effects.addAll(ready.consequences());
+        }
+        MemberName leader = facts.view().leaderName();
+        Candidates candidates = query.action().changesLeader() ? new Candidates(facts) : null;
+        Map<String, @Nullable Object> out = new LinkedHashMap<>();
+        out.put("possible", plan instanceof Plan.Ready);
+        out.put("steps", plan instanceof Plan.Ready ready ? ready.steps() : List.of());
+        out.put("effects", effects.stream().map(PlanEndpoint::effect).toList());
+        out.put(BASIS, plan instanceof Plan.Ready ready ? ready.token() : null);
+        out.put("leader", Objects.toString(leader, null));
+        out.put("candidate", candidates == null ? null : Objects.toString(query.candidate(), null));
+        out.put(
+                "best_candidate",
+                candidates == null ? null : Objects.toString(candidates.best(), null));
+        out.put(
+                "candidates",
+                candidates == null
+                        ? List.of()
+                        : candidates.all().stream().map(PlanEndpoint::candidate).toList());
+        out.put("needs_candidate", query.needsCandidate());
+        out.put("can_schedule", leader != null && !facts.settings().paused());
+        return out;
+    }
+
+    private static Map<String, Object> effect(Consequence consequence) {
+        Map<String, Object> out = new LinkedHashMap<>();
+        out.put("severity", code(consequence.severity()));
+        out.put("code", consequence.code());
+        out.put("message", consequence.message());
+        out.put("needs_confirmation", consequence.needsConfirmation());
+        if (consequence.scheduledAt() != null) {
+            out.put("scheduled_at", consequence.scheduledAt().toString());
+        }
+        return out;
+    }
+
+    private static Map<String, @Nullable Object> candidate(Candidate candidate) {
+        Map<String, @Nullable Object> out = new LinkedHashMap<>();
+        out.put("name", candidate.name());
+        out.put("allowed", candidate.isAllowed());
+        out.put("lag_bytes", candidate.lagBytes());
+        out.put("loses_more", candidate.losesMore());
+        out.put("summary", candidate.summary());
+        return out;
+    }
+
+    private static String code(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -1,12 +1,13 @@
 package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.dcs.plan.internal.Plan;
+import io.tamada.dcs.plan.internal.RemovalPlan;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
@@ -14,21 +15,12 @@ import java.time.Duration;
 import java.util.function.Predicate;
 
 /// Removes a missing member: the leader stops keeping its slots, and all members then drop them.
-final class RemoveMemberEndpoint {
+record RemoveMemberEndpoint(
+        HaNode node, StoreCommands store, OperatorEndpoint operator, HealthSurvey survey) {
 
     static final String PATH = "remove-member";
 
     private static final Duration VIEW_WAIT = Duration.ofMillis(500);
-
-    private final HaNode node;
-    private final StoreCommands store;
-    private final OperatorEndpoint operator;
-
-    RemoveMemberEndpoint(HaNode node, StoreCommands store, OperatorEndpoint operator) {
-        this.node = node;
-        this.store = store;
-        this.operator = operator;
-    }
 
     static Operation operation() {
         return Operation.of(
@@ -37,7 +29,9 @@ final class RemoveMemberEndpoint {
                 .answers(200, "Removed.")
                 .answers(400, "The body does not name a member.")
                 .answers(404, "No member of this name is missing.")
-                .answers(409, "The member still has its key, or a permanent slot has its name.")
+                .answers(
+                        409,
+                        "The member still has its key or is still needed, or a permanent slot has its name.")
                 .answers(
                         503, "This member is not the leader or is busy, or the result is unknown.");
     }
@@ -62,25 +56,17 @@ final class RemoveMemberEndpoint {
             return Response.error(
                     503, ErrorCode.DCS_UNAVAILABLE, "The DCS is unreachable; nothing was changed");
         }
-        if (view.members().keySet().stream().map(SlotNames::of).anyMatch(slot::equals)) {
-            return Response.error(
-                    409,
-                    ErrorCode.MEMBER_RUNNING,
-                    name
-                            + " is still a member; stop its agent, and wait until its key has left the DCS");
-        }
-        if (status.settings().permanentSlots().get(slot) instanceof SlotDefinition.Physical) {
-            return Response.error(
-                    409,
-                    ErrorCode.INVALID_STATE,
-                    "%s has a permanent slot; delete slots.%s from the dynamic configuration"
-                            .formatted(name, slot));
+        if (RemovalPlan.ofSlots(survey.fresh(view, status.settings(), _ -> true), name)
+                instanceof Plan.Refused refused) {
+            int refusal =
+                    switch (refused.code()) {
+                        case NOTHING_TO_DO -> 404;
+                        case NO_LEADER, UNREACHABLE -> 503;
+                        default -> 409;
+                    };
+            return Response.error(refusal, refused.code(), refused.message());
         }
         Predicate<ClusterView> removed = seen -> !seen.status().retainSlots().contains(slot);
-        if (removed.test(view)) {
-            return Response.error(
-                    404, ErrorCode.NOTHING_TO_DO, "No member named " + name + " is missing");
-        }
         Duration timeout = status.settings().timings().retryTimeout();
         Response done = Response.text(200, name + " was removed");
         Response answer =

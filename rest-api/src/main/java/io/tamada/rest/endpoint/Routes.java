@@ -58,6 +58,7 @@ public final class Routes implements AutoCloseable {
     private final Trend trend;
     private final AbsentMembers absent;
     private final Operations operations;
+    private final PlanEndpoint plans;
     private final RouteTable table = new RouteTable();
     private final List<Described> described = new ArrayList<>();
 
@@ -67,6 +68,7 @@ public final class Routes implements AutoCloseable {
         journal = new Turns(1, reads::journal);
         trend = new Trend(node);
         operations = new Operations(node.time());
+        plans = new PlanEndpoint(node, reads.survey());
         StoreCommands store = new StoreCommands(node);
         OperatorEndpoint operator = new OperatorEndpoint(node, store, operations);
         ConfigReviewEndpoint review = new ConfigReviewEndpoint(program);
@@ -77,10 +79,7 @@ public final class Routes implements AutoCloseable {
                 "/leader-changes",
                 LeaderChangesEndpoint.operation(),
                 new Turns(1, reads.surveying(new LeaderChangesEndpoint(node)::get)));
-        read(
-                "/plan",
-                PlanEndpoint.operation(),
-                reads.current(reads.surveying(new PlanEndpoint(node, reads.survey())::get)));
+        read("/plan", PlanEndpoint.operation(), new Turns(3, reads.surveying(plans::get)));
         ConfigEndpoint config = new ConfigEndpoint(node, store);
         configuration(config);
         change(
@@ -102,9 +101,9 @@ public final class Routes implements AutoCloseable {
                 "/config-previous",
                 ConfigReviewEndpoint.previousOperation(),
                 new Turns(1, review::previous));
-        leadership(new SwitchoverEndpoint(node, store));
+        leadership(new SwitchoverEndpoint(node, store, reads.survey()));
         member(operator, program);
-        Endpoint removal = new RemoveMemberEndpoint(node, store, operator)::post;
+        Endpoint removal = new RemoveMemberEndpoint(node, store, operator, reads.survey())::post;
         change("POST", "/" + RemoveMemberEndpoint.PATH, RemoveMemberEndpoint.operation(), removal);
         upgrade(new UpgradeEndpoint(program));
         peers(new FailsafeEndpoint(node), program);
@@ -294,7 +293,7 @@ public final class Routes implements AutoCloseable {
                         .answers(422, "The timestamp is invalid or in the past.")
                         .answers(
                                 503,
-                                "The switchover failed, its result is unknown, or the DCS is unreachable."),
+                                "The switchover failed, its result is unknown, or the DCS is unreachable. With `async=true` the member waits up to 15 minutes for the result, and says why it failed."),
                 switchover::switchover);
         change(
                 "DELETE",
@@ -568,10 +567,15 @@ public final class Routes implements AutoCloseable {
                 path,
                 guard,
                 operation,
-                request ->
-                        request.isAsked(Operations.ASYNC)
-                                ? operations.begin(endpoint, request)
-                                : endpoint.answer(request));
+                request -> {
+                    Response changed = plans.refusalOfChangedPlan(request);
+                    if (changed != null) {
+                        return changed;
+                    }
+                    return request.isAsked(Operations.ASYNC)
+                            ? operations.begin(endpoint, request)
+                            : endpoint.answer(request);
+                });
     }
 
     private void add(

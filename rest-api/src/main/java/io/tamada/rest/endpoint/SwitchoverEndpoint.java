@@ -1,109 +1,87 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.journal.AbandonedRequests;
 import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.dcs.plan.internal.LeaderChangePlan;
+import io.tamada.dcs.plan.internal.LeaderChangeWatch;
+import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.ha.HaNode;
+import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WriteResult;
-import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.limits.SwitchoverWait;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.FailoverRequest;
-import io.tamada.ha.model.LeaderKey;
+import io.tamada.ha.model.FailoverRequest.Switchover;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Peer;
-import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.time.Deadline;
-import io.tamada.rest.endpoint.SwitchoverRequests.Action;
-import io.tamada.rest.endpoint.SwitchoverRequests.Candidates;
-import io.tamada.rest.endpoint.SwitchoverRequests.Parsed;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Handles switchover and failover: validates the request, writes it to the DCS, and waits for the
+/// Handles switchover and failover: plans the request, writes it to the DCS, and waits for the
 /// result.
-final class SwitchoverEndpoint {
+record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey) {
 
-    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /// The timeout for the result is twice this value, or twice `loop_wait` if that is longer.
+    /// Patroni waits for twice this time, or for twice `loop_wait` if that is longer.
     private static final long WAIT_SECONDS_MIN = 10;
 
-    private final HaNode node;
-    private final StoreCommands store;
-
-    SwitchoverEndpoint(HaNode node, StoreCommands store) {
-        this.node = node;
-        this.store = store;
-    }
-
     Response switchover(Request request) throws InterruptedException {
-        return post(Action.SWITCHOVER, request);
+        return post(false, request);
     }
 
     Response failover(Request request) throws InterruptedException {
-        return post(Action.FAILOVER, request);
+        return post(true, request);
     }
 
-    private Response post(Action action, Request request) throws InterruptedException {
-        return switch (Bodies.required(request)) {
+    private Response post(boolean failover, Request http) throws InterruptedException {
+        return switch (Bodies.required(http)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) ->
-                    switch (store.read()) {
-                        case ReadResult.Unknown(String problem) ->
-                                StoreCommands.unreachable(problem);
-                        case ReadResult.Seen(ClusterView view) -> understood(action, body, view);
+                    switch (LeaderChangeBody.parse(failover, body, node.time().wall())) {
+                        case LeaderChangeBody.Invalid(int status, String text) ->
+                                Response.text(status, text);
+                        case LeaderChangeBody.Valid(FailoverRequest request) ->
+                                switch (store.read()) {
+                                    case ReadResult.Unknown(String problem) ->
+                                            StoreCommands.unreachable(problem);
+                                    case ReadResult.Seen(ClusterView view) ->
+                                            run(request, view, http.isAsked(Operations.ASYNC));
+                                };
                     };
         };
     }
 
-    private Response understood(Action action, Map<String, @Nullable Object> body, ClusterView view)
+    private Response run(FailoverRequest request, ClusterView view, boolean async)
             throws InterruptedException {
-        ClusterSettings settings = settings(view);
-        return switch (SwitchoverRequests.parse(
-                action, body, settings.paused(), node.time().wall())) {
-            case Parsed.Refused(int status, ErrorCode code, String text) ->
-                    Response.error(status, code, text);
-            case Parsed.Asked asked -> asked(asked, view, settings);
-        };
-    }
-
-    private ClusterSettings settings(ClusterView view) {
         Versioned<ConfigDocument> config = view.config();
-        return config == null ? node.status().settings() : ClusterSettings.of(config.value());
-    }
-
-    private Response asked(Parsed.Asked asked, ClusterView view, ClusterSettings settings)
-            throws InterruptedException {
-        if (asked.at() == null) {
-            Response impossible = impossible(asked, view, settings);
-            if (impossible != null) {
-                return impossible;
-            }
+        ClusterSettings settings =
+                config == null ? node.status().settings() : ClusterSettings.of(config.value());
+        Response refusal = refusal(request, view, settings);
+        if (refusal != null) {
+            return refusal;
         }
         Semaphore hints = new Semaphore(0);
         try (Subscription _ = node.store().watch(_ -> hints.release())) {
-            return switch (store.write(
-                    new DcsEntry.Failover(asked.toStore()), Precondition.whatever())) {
-                case WriteResult.Applied _ ->
-                        asked.at() != null
-                                ? Response.text(202, "Switchover scheduled")
-                                : result(asked, holder(view), settings, hints);
+            return switch (store.write(new DcsEntry.Failover(request), Precondition.whatever())) {
+                case WriteResult.Applied _ when request.isScheduled() ->
+                        Response.text(202, "Switchover scheduled");
+                case WriteResult.Applied _ -> result(request, view, settings, async, hints);
                 case WriteResult.Refused _ ->
                         Response.error(
                                 503,
@@ -114,113 +92,90 @@ final class SwitchoverEndpoint {
         }
     }
 
-    /// Returns the refusal of a request that is not possible, or null.
-    private @Nullable Response impossible(
-            Parsed.Asked asked, ClusterView view, ClusterSettings settings)
-            throws InterruptedException {
-        return switch (SwitchoverRequests.candidates(asked, view, settings)) {
-            case Candidates.Impossible(ErrorCode code, String text) ->
-                    Response.error(412, code, text);
-            case Candidates.Found(List<MemberStatus> members) ->
-                    anyIsFit(asked.toStore(), members, Eligibility.of(view, settings))
-                            ? null
-                            : Response.error(
-                                    412,
-                                    ErrorCode.NO_CANDIDATE,
-                                    SwitchoverRequests.impossible(
-                                            asked, "no good candidates have been found"));
-        };
-    }
-
-    private boolean anyIsFit(FailoverRequest request, List<MemberStatus> members, Eligibility rules)
-            throws InterruptedException {
-        List<Peer> peers =
-                members.stream()
-                        .filter(m -> m.apiUrl() != null)
-                        .map(m -> new Peer(m.name(), String.valueOf(m.apiUrl())))
-                        .toList();
-        return node.peers().ask(peers, Deadline.after(node.time(), PEER_TIMEOUT)).values().stream()
-                .anyMatch(answer ->
-                        answer instanceof PeerAnswer.Answered a && rules.admits(request, a));
-    }
-
-    private static @Nullable MemberName holder(ClusterView view) {
-        return view.leader() instanceof LeaderKey.HeldBy(var name, _, _) ? name : null;
+    /// Returns the refusal of the plan as Patroni would give it; null if the request goes ahead.
+    private @Nullable Response refusal(
+            FailoverRequest request, ClusterView view, ClusterSettings settings) {
+        // A member that is down would delay the request, so only those that matter are asked.
+        Predicate<MemberName> asked =
+                name ->
+                        request.target() == null
+                                || name.equals(request.target())
+                                || (request instanceof Switchover && view.leader().isHeldBy(name));
+        Plan plan = new LeaderChangePlan(survey.fresh(view, settings, asked), request, true).plan();
+        if (!(plan instanceof Plan.Refused(ErrorCode code, String message, var patroni))) {
+            return null;
+        }
+        if (patroni == null) {
+            return Response.error(412, code, message);
+        }
+        // Patroni checks the members of a scheduled switchover only when it is due. A misspelled
+        // site must not go unnoticed until then.
+        return request.isScheduled() && request.site() == null && patroni.status() == 412
+                ? null
+                : Response.error(patroni.status(), code, patroni.text());
     }
 
     /// Polls until a new leader serves, the request is removed from the DCS, or the timeout
-    /// expires.
+    /// expires. A caller that holds a connection open gets Patroni's timeout and words.
     private Response result(
-            Parsed.Asked asked,
-            @Nullable MemberName before,
+            FailoverRequest request,
+            ClusterView before,
             ClusterSettings settings,
+            boolean async,
             Semaphore hints)
             throws InterruptedException {
+        Instant requested = node.time().wall();
+        Duration maxGap = request instanceof Switchover s ? s.maxGap() : null;
         long seconds = 2 * Math.max(WAIT_SECONDS_MIN, settings.timings().loopWait().toSeconds());
-        if (asked.maxGap() != null) {
-            seconds += asked.maxGap().toSeconds();
-        }
-        Deadline by = Deadline.after(node.time(), Duration.ofSeconds(seconds));
-        Deadline begun = Deadline.after(node.time(), SwitchoverWait.of(asked.maxGap()));
-        boolean moved = false;
+        Duration timeout =
+                async
+                        ? SwitchoverWait.OUTCOME
+                        : Duration.ofSeconds(seconds).plus(maxGap == null ? Duration.ZERO : maxGap);
+        Deadline by = Deadline.after(node.time(), timeout);
+        Deadline begun = Deadline.after(node.time(), SwitchoverWait.of(maxGap));
+        LeaderChangeWatch watch = new LeaderChangeWatch(request, before.leaderName());
         while (!by.hasPassed()) {
             long atMost = Math.min(by.remaining().toMillis(), POLL_INTERVAL.toMillis());
             if (hints.tryAcquire(atMost, TimeUnit.MILLISECONDS)) {
                 hints.drainPermits();
             }
-            if (store.read() instanceof ReadResult.Seen(ClusterView view)) {
-                moved |= holder(view) != null && !Objects.equals(holder(view), before);
-                Response response = judged(asked, before, view, moved);
-                if (response != null) {
-                    return response;
-                }
-                // The time does not count while the primary waits for the standbys' replay.
-                if (asked.action() == Action.SWITCHOVER
-                        && !moved
-                        && serves(view.leaderMember())
-                        && !begun.hasPassed()) {
-                    by = Deadline.after(node.time(), Duration.ofSeconds(seconds));
-                }
+            if (!(store.read() instanceof ReadResult.Seen(ClusterView view))) {
+                continue;
+            }
+            if (watch.hasEnded(view)) {
+                return watch.successor() != null
+                        ? Response.text(200, watch.message())
+                        : Response.error(
+                                503,
+                                ErrorCode.FAILED,
+                                watch.message() + (async ? why(view, request, requested) : ""));
+            }
+            if (watch.isPostponed(view) && !begun.hasPassed()) {
+                by = Deadline.after(node.time(), timeout);
             }
         }
         return Response.error(
                 503,
                 ErrorCode.RESULT_UNKNOWN,
-                asked.action().title()
-                        + " status unknown after "
-                        + seconds
-                        + " seconds; operation may still be in progress");
+                "%s status unknown after %d seconds; operation may still be in progress"
+                        .formatted(
+                                request instanceof Switchover ? "Switchover" : "Failover",
+                                timeout.toSeconds()));
     }
 
-    /// The leader key alone proves nothing: its new holder may fail to promote and give it back.
-    ///
-    /// @param moved whether another member has held the key since the request
-    private static @Nullable Response judged(
-            Parsed.Asked asked, @Nullable MemberName before, ClusterView view, boolean moved) {
-        MemberName now = holder(view);
-        if (now != null && !now.equals(before)) {
-            if (!serves(view.leaderMember())) {
-                return null;
-            }
-            MemberName candidate = asked.candidate();
-            return Response.text(
-                    200,
-                    candidate == null || candidate.equals(now)
-                            ? asked.action().succeeded(now)
-                            : asked.action().wonByOther(now, candidate));
-        }
-        return view.failover() == null && (now != null || !moved)
-                ? Response.error(503, ErrorCode.FAILED, asked.action().title() + " failed")
-                : null;
-    }
-
-    private static boolean serves(@Nullable MemberStatus member) {
-        return member != null
-                && member.isRunning()
-                && member.knownRole()
-                        .filter(role ->
-                                role == MemberRole.PRIMARY || role == MemberRole.STANDBY_LEADER)
-                        .isPresent();
+    /// Returns a colon and the reason from a journal; empty if there is none.
+    private String why(ClusterView view, FailoverRequest request, Instant requested)
+            throws InterruptedException {
+        MemberStatus member = LeaderChangeWatch.decider(view, request);
+        // A decision is in the journal only after its write has returned.
+        HaStatus _ = node.freshStatus(POLL_INTERVAL);
+        String reason =
+                member == null
+                        ? null
+                        : AbandonedRequests.reason(
+                                new LeaderChangesEndpoint(node).journal(member).orElse(List.of()),
+                                requested);
+        return reason == null ? "" : ": " + reason;
     }
 
     /// Cancels a scheduled switchover.
@@ -228,9 +183,7 @@ final class SwitchoverEndpoint {
         return switch (store.read()) {
             case ReadResult.Unknown(String problem) -> StoreCommands.unreachable(problem);
             case ReadResult.Seen(ClusterView view)
-                    when view.failover() != null
-                            && view.failover().value() instanceof FailoverRequest.Switchover s
-                            && s.scheduledAt() != null ->
+                    when view.failover() != null && view.failover().value().isScheduled() ->
                     cancel(view.failover());
             case ReadResult.Seen _ ->
                     Response.error(404, ErrorCode.NOTHING_TO_DO, "no switchover is scheduled");

@@ -91,6 +91,7 @@ public final class StatusJson {
                         && status.isLeaderAt(now)
                         && status.postgres() instanceof LocalPostgres.Primary
                         && !status.settings().paused());
+        flag(own, "makes_candidate_synchronous", status.settings().replication().isSynchronous());
         flag(own, MemberReport.DCS_FAILS, !status.storeReachable());
         Long renewed = status.leaderRenewedNanos();
         if (renewed != null && status.storeReachable()) {

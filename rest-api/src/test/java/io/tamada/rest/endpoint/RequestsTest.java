@@ -122,85 +122,43 @@ class RequestsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "FAILOVER | false | {\"leader\": \"a\"} | Failover could be performed only to a specific candidate",
-                "SWITCHOVER | false | {\"candidate\": \"a\"} | Switchover could be performed only from a specific leader",
-                "SWITCHOVER | false | {\"leader\": \"\"} | Switchover could be performed only from a specific leader",
-                "FAILOVER | false | {\"candidate\": \"a\", \"scheduled_at\": \"x\"} | Failover can't be scheduled",
-                "SWITCHOVER | true | {\"leader\": \"a\", \"scheduled_at\": \"x\"} | Can't schedule switchover in the paused state",
-                "SWITCHOVER | true | {\"leader\": \"a\"} | Switchover is possible only to a specific candidate in a paused state",
-                "SWITCHOVER | false | {\"leader\": \"a\", \"member\": \"a\"} | Switchover target and source are the same",
-                "FAILOVER | false | {\"leader\": \"a\", \"member\": \"a\"} | Switchover target and source are the same",
-                "SWITCHOVER | false | {\"leader\": \"a\", \"candidate\": \"a\", \"scheduled_at\": \"2050-01-01 10:00Z\"} |"
-                        + " Switchover target and source are the same",
-                "SWITCHOVER | false | {\"leader\": 5} | leader: must be the name of a member",
-                "SWITCHOVER | false | {\"leader\": \"a\", \"max_gap\": \"soon\"} |"
+                "true | {\"leader\": \"a\"} | Failover could be performed only to a specific candidate",
+                "false | {\"candidate\": \"a\"} | Switchover could be performed only from a specific leader",
+                "false | {\"leader\": \"\"} | Switchover could be performed only from a specific leader",
+                "true | {\"candidate\": \"a\", \"scheduled_at\": \"x\"} | Failover can't be scheduled",
+                "false | {\"leader\": 5} | leader: must be the name of a member",
+                "false | {\"leader\": \"a\", \"max_gap\": \"soon\"} |"
                         + " max_gap: must be an integer number of seconds, at least 1, and applies only to a switchover",
-                "FAILOVER | false | {\"candidate\": \"a\", \"max_gap\": 5} |"
+                "true | {\"candidate\": \"a\", \"max_gap\": 5} |"
                         + " max_gap: must be an integer number of seconds, at least 1, and applies only to a switchover",
             })
-    void switchoversAreRefused(
-            SwitchoverRequests.Action action, boolean paused, String body, String text) {
-        assertThat(SwitchoverRequests.parse(action, Json.parseObject(body), paused, NOW))
-                .isEqualTo(
-                        new SwitchoverRequests.Parsed.Refused(
-                                400,
-                                text.contains("paused")
-                                        ? ErrorCode.PAUSED
-                                        : text.contains("the same")
-                                                ? ErrorCode.IS_LEADER
-                                                : ErrorCode.INVALID_REQUEST,
-                                text));
+    void switchoversAreRefused(boolean failover, String body, String text) {
+        assertThat(LeaderChangeBody.parse(failover, Json.parseObject(body), NOW))
+                .isEqualTo(new LeaderChangeBody.Invalid(400, text));
     }
 
     @Test
     void switchoversAreUnderstood() {
-        var asked =
-                SwitchoverRequests.parse(
-                        SwitchoverRequests.Action.SWITCHOVER,
-                        Json.parseObject(
-                                "{\"leader\": \"a\", \"candidate\": \"b\", \"scheduled_at\": \"2050-01-01T12:00+02\"}"),
-                        false,
-                        NOW);
-        assertThat(asked)
-                .isInstanceOfSatisfying(
-                        SwitchoverRequests.Parsed.Asked.class,
-                        a ->
-                                assertThat(a.toStore())
-                                        .isEqualTo(
-                                                new FailoverRequest.Switchover(
-                                                        MemberName.of("a"),
-                                                        MemberName.of("b"),
-                                                        new FailoverRequest.Schedule(
-                                                                "2050-01-01T12:00:00+02:00",
-                                                                Instant.parse(
-                                                                        "2050-01-01T10:00:00Z")))));
+        MemberName a = MemberName.of("a");
+        MemberName b = MemberName.of("b");
+        var at =
+                new FailoverRequest.Schedule(
+                        "2050-01-01T12:00:00+02:00", Instant.parse("2050-01-01T10:00:00Z"));
+
         assertThat(
-                        SwitchoverRequests.parse(
-                                SwitchoverRequests.Action.FAILOVER,
-                                Json.parseObject("{\"leader\": \"a\", \"member\": \"b\"}"),
+                        request(
                                 false,
-                                NOW))
-                .isEqualTo(
-                        new SwitchoverRequests.Parsed.Asked(
-                                SwitchoverRequests.Action.SWITCHOVER,
-                                MemberName.of("a"),
-                                MemberName.of("b"),
-                                null,
-                                null,
-                                null));
-        assertThat(
-                        SwitchoverRequests.parse(
-                                SwitchoverRequests.Action.SWITCHOVER,
-                                Json.parseObject("{\"leader\": \"a\", \"max_gap\": \"5s\"}"),
-                                false,
-                                NOW))
-                .isEqualTo(
-                        new SwitchoverRequests.Parsed.Asked(
-                                SwitchoverRequests.Action.SWITCHOVER,
-                                MemberName.of("a"),
-                                null,
-                                null,
-                                null,
-                                Duration.ofSeconds(5)));
+                                "{'leader': 'a', 'candidate': 'b', 'scheduled_at': '2050-01-01T12:00+02'}"))
+                .isEqualTo(new FailoverRequest.Switchover(a, b, at));
+        assertThat(request(true, "{'leader': 'a', 'member': 'b'}"))
+                .isEqualTo(new FailoverRequest.Switchover(a, b, null));
+        assertThat(request(false, "{'leader': 'a', 'max_gap': '5s'}"))
+                .isEqualTo(new FailoverRequest.Switchover(a, null, null, Duration.ofSeconds(5)));
+    }
+
+    private static FailoverRequest request(boolean failover, String body) {
+        var parsed =
+                LeaderChangeBody.parse(failover, Json.parseObject(body.replace('\'', '"')), NOW);
+        return ((LeaderChangeBody.Valid) parsed).request();
     }
 }

@@ -1,9 +1,12 @@
-package io.tamada.client.internal;
+package io.tamada.dcs.plan.internal;
 
-import io.tamada.client.Reason;
-import io.tamada.client.ServerAddress;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.health.internal.HealthFacts;
+import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.dcs.plan.Consequence;
 import io.tamada.ha.dcs.StoreServers.Server;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.FailsafeMode;
 import io.tamada.ha.model.MemberName;
@@ -11,7 +14,6 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SyncState;
-import io.tamada.ha.model.internal.Sites;
 import io.tamada.ha.model.internal.SlotNames;
 import java.util.List;
 import java.util.Map;
@@ -25,44 +27,89 @@ import org.jspecify.annotations.Nullable;
 /// go last, because only their loss cannot be undone.
 ///
 /// @param name the member's, or that of its slot
-/// @param agent the response of its agent; null if it has no key
 /// @param ofLeader the leader's status; null without a leader
 /// @param voters those of an embedded DCS; empty for another DCS
 /// @param owners the member that runs each voter, by address; release 0.6.0 does not record it
 /// @param lastKey the member's key as this removal has last seen it; null if it never has
 /// @param settled whether a voter that stopped before the removal is reported as unreachable by now
-record RemovalPlan(
+public record RemovalPlan(
         MemberName name,
-        GroupView view,
-        @Nullable RestReply agent,
+        ClusterView view,
+        ClusterSettings settings,
+        Agent agent,
         @Nullable MemberReport ofLeader,
         List<Server> voters,
         Map<String, String> owners,
         @Nullable MemberStatus lastKey,
         boolean settled) {
 
-    sealed interface Step {}
+    /// What a request to the member's agent has shown.
+    public enum Agent {
+        RESPONDS,
+        /// No connection could be made.
+        UNREACHABLE,
+        /// It was not asked, or has not responded in time.
+        UNKNOWN
+    }
 
-    record Refuse(Reason reason, String message) implements Step {}
+    public sealed interface Step {}
+
+    public record Refuse(ErrorCode code, String message) implements Step {}
 
     /// @param until completes "Waiting until"
     /// @param otherwise the result if it never happens
-    record Wait(String until, Refuse otherwise) implements Step {}
+    public record Wait(String until, Refuse otherwise) implements Step {}
 
-    record RemoveVoter(String address) implements Step {}
+    public record RemoveVoter(String address) implements Step {}
 
-    record DeleteKey(MemberName member) implements Step {}
+    public record DeleteKey(MemberName member) implements Step {}
 
-    record ReleaseSlots(MemberStatus leader) implements Step {}
+    public record ReleaseSlots(MemberStatus leader) implements Step {}
 
-    record Finished() implements Step {}
+    public record Finished() implements Step {}
+
+    /// Plans the last step alone, which is all that the REST API offers. It is refused while an
+    /// earlier step is left.
+    public static Plan ofSlots(HealthFacts facts, MemberName name) {
+        ClusterView view = facts.view();
+        MemberStatus key = key(view, name);
+        boolean responds = key != null && facts.report(key.name()).problem() == null;
+        MemberName leader = view.leaderName();
+        Step next =
+                new RemovalPlan(
+                                name,
+                                view,
+                                facts.settings(),
+                                responds ? Agent.RESPONDS : Agent.UNKNOWN,
+                                leader == null ? null : facts.report(leader),
+                                List.of(),
+                                Map.of(),
+                                key,
+                                true)
+                        .next();
+        String slots =
+                "The replication slots of %s are dropped. If it returns, it may need a new clone."
+                        .formatted(name);
+        return switch (next instanceof Wait wait ? wait.otherwise() : next) {
+            case Refuse(ErrorCode code, String message) -> new Plan.Refused(code, message);
+            case ReleaseSlots _ ->
+                    new Plan.Ready(
+                            List.of(),
+                            List.of(
+                                    new Consequence(
+                                            Consequence.Severity.WARNING, "slots_dropped", slots)));
+            default ->
+                    new Plan.Refused(
+                            ErrorCode.NOTHING_TO_DO, "No member named " + name + " is missing");
+        };
+    }
 
     /// Returns the key of the member with this name, or with the same slot.
-    static @Nullable MemberStatus key(GroupView view, MemberName name) {
-        MemberStatus exact = view.view().member(name);
+    public static @Nullable MemberStatus key(ClusterView view, MemberName name) {
+        MemberStatus exact = view.member(name);
         return exact != null
                 ? exact
-                : view.members().stream()
+                : view.members().values().stream()
                         .filter(m -> same(m.name(), name))
                         .findFirst()
                         .orElse(null);
@@ -72,15 +119,14 @@ record RemovalPlan(
         return one != null && SlotNames.of(one).equals(SlotNames.of(other));
     }
 
-    Step next() {
+    public Step next() {
         MemberStatus key = key(view, name);
-        if (agent instanceof RestReply.Answered) {
+        if (agent == Agent.RESPONDS) {
             return running();
         }
-        if (view.settings().permanentSlots().get(SlotNames.of(name))
-                instanceof SlotDefinition.Physical) {
+        if (settings.permanentSlots().get(SlotNames.of(name)) instanceof SlotDefinition.Physical) {
             return new Refuse(
-                    Reason.INVALID_STATE,
+                    ErrorCode.INVALID_STATE,
                     "%s has a permanent slot; delete slots.%s from the dynamic configuration"
                             .formatted(name, SlotNames.of(name)));
         }
@@ -91,19 +137,19 @@ record RemovalPlan(
         if (key == null && !isInSync() && !isInFailsafeList() && !hasSlots() && own.isEmpty()) {
             return new Finished();
         }
-        MemberStatus leader = view.leader();
+        MemberStatus leader = view.leaderMember();
         if (leader == null || ofLeader == null) {
             return new Wait(
                     "the cluster has a leader",
                     new Refuse(
-                            Reason.NO_LEADER,
+                            ErrorCode.NO_LEADER,
                             "The cluster has no leader, and "
                                     + name
                                     + " may have commits that no other member has"));
         }
         if (leader.software() == null && hasSlots()) {
             return new Refuse(
-                    Reason.UNSUPPORTED,
+                    ErrorCode.UNSUPPORTED,
                     "The leader %s runs Patroni, which removes a member only after member_slots_ttl"
                             .formatted(leader.name()));
         }
@@ -120,7 +166,7 @@ record RemovalPlan(
         if (isInFailsafeList()) {
             return new Wait(
                     name + " has left the failsafe list",
-                    stillListed(Reason.NOT_READY, "in the failsafe list"));
+                    stillListed(ErrorCode.NOT_READY, "in the failsafe list"));
         }
         return hasSlots() ? new ReleaseSlots(leader) : new Finished();
     }
@@ -138,14 +184,14 @@ record RemovalPlan(
         // of its key, proves otherwise.
         if (key != null
                 && !(key.state().equals(PostgresState.STOPPED.text())
-                        && agent instanceof RestReply.Unreachable)) {
+                        && agent == Agent.UNREACHABLE)) {
             return keyExpiry();
         }
         if (report.problem() != null) {
             return new Wait(
                     "the leader responds",
                     new Refuse(
-                            Reason.UNREACHABLE,
+                            ErrorCode.UNREACHABLE,
                             "The leader %s is unreachable: %s"
                                     .formatted(leader.name(), report.problem())));
         }
@@ -153,7 +199,7 @@ record RemovalPlan(
             return new Wait(
                     name + " no longer streams from the leader",
                     new Refuse(
-                            Reason.MEMBER_RUNNING,
+                            ErrorCode.MEMBER_RUNNING,
                             "PostgreSQL on " + name + " still streams from the leader; stop it"));
         }
         if (own.stream().anyMatch(Server::heard) || (!settled && unclaimedOnItsHost().size() > 1)) {
@@ -164,11 +210,11 @@ record RemovalPlan(
         return isInSync()
                 ? new Wait(
                         name + " is no longer a synchronous standby",
-                        stillListed(Reason.MEMBER_NEEDED, "a synchronous standby"))
+                        stillListed(ErrorCode.MEMBER_NEEDED, "a synchronous standby"))
                 : null;
     }
 
-    Wait keyExpiry() {
+    public Wait keyExpiry() {
         return new Wait(
                 "the key of " + name + " has expired",
                 stop(
@@ -181,27 +227,27 @@ record RemovalPlan(
     }
 
     /// Gives the advice to stop the member only if the cluster can do without it. A program acts on
-    /// [Reason#MEMBER_RUNNING].
+    /// [ErrorCode#MEMBER_RUNNING].
     private Refuse stop(String advice) {
         if (same(view.leaderName(), name)) {
-            return new Refuse(Reason.IS_LEADER, name + " is the leader; switch over first");
+            return new Refuse(ErrorCode.IS_LEADER, name + " is the leader; switch over first");
         }
         if (ofLeader == null || !ofLeader.state().equals(PostgresState.RUNNING.text())) {
             return new Refuse(
-                    Reason.NO_LEADER,
+                    ErrorCode.NO_LEADER,
                     "Do not stop %s: no leader is known to run, so it may have to take over"
                             .formatted(name));
         }
         // A former leader, for example, is needed before the sync key lists it.
-        if (view.settings().replication().isStrict()
-                && !view.settings().isStandbyCluster()
+        if (settings.replication().isStrict()
+                && !settings.isStandbyCluster()
                 && (isInSync() || lastKey == null || maySync(lastKey))
                 && replacements().stream()
                         .noneMatch(m -> "streaming".equals(m.replicationState()))) {
             return replacements().isEmpty()
                     ? neededForCommits()
                     : new Refuse(
-                            Reason.NOT_READY,
+                            ErrorCode.NOT_READY,
                             "Do not stop %s: no other standby that can be synchronous is streaming, so commits would block"
                                     .formatted(name));
         }
@@ -215,61 +261,59 @@ record RemovalPlan(
                         : ownVoters().stream().anyMatch(Server::heard);
         if (mayVote && left <= voters.size() / 2) {
             return new Refuse(
-                    Reason.MEMBER_NEEDED,
+                    ErrorCode.MEMBER_NEEDED,
                     "Do not stop %s: with one voter less, the embedded DCS would have %d of %d, which is no majority; start or add a voter first"
                             .formatted(name, left, voters.size()));
         }
-        return new Refuse(Reason.MEMBER_RUNNING, advice);
+        return new Refuse(ErrorCode.MEMBER_RUNNING, advice);
     }
 
     private Refuse neededForCommits() {
         return new Refuse(
-                Reason.MEMBER_NEEDED,
+                ErrorCode.MEMBER_NEEDED,
                 "No commit is acknowledged without %s, the last standby that can be synchronous; add a standby, or turn off synchronous_mode_strict"
                         .formatted(name));
     }
 
-    private Refuse stillListed(Reason reason, String what) {
+    private Refuse stillListed(ErrorCode code, String what) {
         return new Refuse(
-                reason,
+                code,
                 name + " is still " + what + "; check the other members with 'tamadactl list'");
     }
 
     private boolean isLastSynchronousStandby() {
-        return view.settings().replication().isStrict() && isInSync() && replacements().isEmpty();
+        return settings.replication().isStrict() && isInSync() && replacements().isEmpty();
     }
 
     /// Returns the other standbys that may be synchronous.
     private List<MemberStatus> replacements() {
-        return view.members().stream()
-                .filter(m -> !same(m.name(), name) && !view.isLeader(m) && maySync(m))
+        return view.members().values().stream()
+                .filter(m -> !same(m.name(), name) && maySync(m))
                 .toList();
     }
 
     private boolean maySync(MemberStatus standby) {
-        MemberStatus leader = view.leader();
-        return !standby.tags().noSync()
-                && (leader == null
-                        || Sites.allowsSync(
-                                view.settings().crossSite(), leader.site(), standby.site()));
+        // A cascading standby streams from the leader once the member that it follows is gone.
+        return MemberPlans.mayBeSynchronous(
+                standby, view.toBuilder().withoutMember(name).build(), settings);
     }
 
     private boolean isInSync() {
-        SyncState sync = view.view().sync().value();
-        return view.settings().replication().isSynchronous()
+        SyncState sync = view.sync().value();
+        return settings.replication().isSynchronous()
                 && (same(sync.leader(), name)
                         || sync.standbys().stream().anyMatch(each -> same(each, name)));
     }
 
     /// Nobody maintains the list while failsafe mode is off.
     private boolean isInFailsafeList() {
-        FailsafeList list = view.view().failsafe().value();
-        return (view.settings().failsafe() != FailsafeMode.OFF || list.needsVotes())
+        FailsafeList list = view.failsafe().value();
+        return (settings.failsafe() != FailsafeMode.OFF || list.needsVotes())
                 && list.members().keySet().stream().anyMatch(each -> same(each, name));
     }
 
     private boolean hasSlots() {
-        return view.view().status().retainSlots().contains(SlotNames.of(name));
+        return view.status().retainSlots().contains(SlotNames.of(name));
     }
 
     /// A voter that runs although the member's key is gone belongs to another program now, such as
@@ -299,15 +343,15 @@ record RemovalPlan(
 
     /// The voters that a member of release 0.6.0 may run.
     private List<Server> unclaimedOnItsHost() {
-        ServerAddress address = lastKey == null ? null : ServerAddress.of(lastKey.connUrl());
-        if (address == null
-                || owners.containsValue(Objects.requireNonNull(lastKey).name().value())) {
+        String url = lastKey == null ? null : lastKey.connUrl();
+        if (url == null || owners.containsValue(Objects.requireNonNull(lastKey).name().value())) {
             return List.of();
         }
+        String address = url.replaceFirst("(?s).*?://(?:[^/?]*@)?([^/?]*).*", "$1");
         return voters.stream()
                 .filter(voter ->
                         !owners.containsKey(voter.address())
-                                && host(voter.address()).equals(host(address.toString())))
+                                && host(voter.address()).equals(host(address)))
                 .toList();
     }
 
@@ -316,7 +360,7 @@ record RemovalPlan(
     }
 
     /// Returns the unreachable voters that are not known to belong to any member.
-    List<String> unexplainedVoters() {
+    public List<String> unexplainedVoters() {
         return voters.stream()
                 .filter(voter -> !voter.heard() && !owners.containsKey(voter.address()))
                 .map(Server::address)

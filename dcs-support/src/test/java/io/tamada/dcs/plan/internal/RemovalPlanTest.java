@@ -1,16 +1,19 @@
-package io.tamada.client.internal;
+package io.tamada.dcs.plan.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.client.Reason;
-import io.tamada.client.internal.RemovalPlan.Finished;
-import io.tamada.client.internal.RemovalPlan.Refuse;
-import io.tamada.client.internal.RemovalPlan.RemoveVoter;
-import io.tamada.client.internal.RemovalPlan.Step;
-import io.tamada.client.internal.RemovalPlan.Wait;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.dcs.plan.internal.RemovalPlan.Agent;
+import io.tamada.dcs.plan.internal.RemovalPlan.Finished;
+import io.tamada.dcs.plan.internal.RemovalPlan.Refuse;
+import io.tamada.dcs.plan.internal.RemovalPlan.RemoveVoter;
+import io.tamada.dcs.plan.internal.RemovalPlan.Step;
+import io.tamada.dcs.plan.internal.RemovalPlan.Wait;
 import io.tamada.ha.dcs.StoreServers.Server;
+import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import java.util.List;
@@ -26,7 +29,7 @@ class RemovalPlanTest {
             MemberStatus.builder(C).connUrl("postgres://host-c:5432/postgres").build();
     private static final Map<String, String> OWNERS =
             Map.of("host-a:1", "a", "host-b:1", "b", "host-c:1", "c");
-    private static final RestReply RESPONDS = new RestReply.Answered(200, "{}", null);
+    private static final Agent RESPONDS = Agent.RESPONDS;
 
     private static List<Server> voters(boolean b, boolean c) {
         return List.of(
@@ -37,7 +40,7 @@ class RemovalPlanTest {
 
     /// @param agent null if the key has expired
     private static Step next(
-            @Nullable RestReply agent,
+            @Nullable Agent agent,
             List<Server> voters,
             Map<String, String> owners,
             @Nullable MemberStatus lastKey,
@@ -49,8 +52,9 @@ class RemovalPlanTest {
         }
         return new RemovalPlan(
                         C,
-                        GroupView.of(null, view.build()),
-                        agent,
+                        view.build(),
+                        ClusterSettings.of(ConfigDocument.EMPTY),
+                        agent == null ? Agent.UNKNOWN : agent,
                         MemberReport.parse("{\"state\":\"running\"}"),
                         voters,
                         owners,
@@ -86,17 +90,17 @@ class RemovalPlanTest {
 
     @Test
     void aVoterIsNeededAlsoIfOnlyThisClientCannotReachItsMember() {
-        Step step = next(new RestReply.Unreachable(""), voters(false, true), OWNERS, KEY, true);
-        assertThat(((Wait) step).otherwise().reason()).isEqualTo(Reason.MEMBER_NEEDED);
+        Step step = next(Agent.UNREACHABLE, voters(false, true), OWNERS, KEY, true);
+        assertThat(((Wait) step).otherwise().code()).isEqualTo(ErrorCode.MEMBER_NEEDED);
     }
 
     @Test
     void nobodyIsToldToStopAVoterThatTheMajorityNeeds() {
-        assertThat(((Refuse) next(RESPONDS, voters(true, true), OWNERS, KEY, false)).reason())
-                .isEqualTo(Reason.MEMBER_RUNNING);
-        assertThat(((Refuse) next(RESPONDS, voters(false, true), OWNERS, KEY, false)).reason())
-                .isEqualTo(Reason.MEMBER_NEEDED);
-        assertThat(((Refuse) next(RESPONDS, voters(false, true), Map.of(), null, false)).reason())
-                .isEqualTo(Reason.MEMBER_NEEDED);
+        assertThat(((Refuse) next(RESPONDS, voters(true, true), OWNERS, KEY, false)).code())
+                .isEqualTo(ErrorCode.MEMBER_RUNNING);
+        assertThat(((Refuse) next(RESPONDS, voters(false, true), OWNERS, KEY, false)).code())
+                .isEqualTo(ErrorCode.MEMBER_NEEDED);
+        assertThat(((Refuse) next(RESPONDS, voters(false, true), Map.of(), null, false)).code())
+                .isEqualTo(ErrorCode.MEMBER_NEEDED);
     }
 }
