@@ -14,10 +14,8 @@ import io.tamada.client.internal.MemberFacts;
 import io.tamada.client.internal.PrimaryTracker;
 import io.tamada.client.internal.RestReply;
 import io.tamada.client.internal.Results;
-import io.tamada.client.internal.config.ConfigChange;
 import io.tamada.client.internal.config.ConfigEdit;
 import io.tamada.client.internal.config.ConfigPast;
-import io.tamada.client.internal.config.ConfigReview;
 import io.tamada.client.internal.journal.ClusterJournal;
 import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.configuration.ConfigurationReader;
@@ -366,7 +364,7 @@ public final class ClusterClient implements AutoCloseable {
     /// be a [dotted path][ConfigDocument#with], such as `postgresql.parameters.work_mem`. A value
     /// may be a [Duration].
     public OperationResult editConfig(Map<String, ? extends @Nullable Object> patch) {
-        return Results.repeatable(editConfig(config -> ConfigChange.patched(config, patch)));
+        return Results.repeatable(editConfig(config -> ConfigEdit.patched(config, patch)));
     }
 
     /// Replaces the dynamic configuration with the result of the function, which is called once.
@@ -376,23 +374,25 @@ public final class ClusterClient implements AutoCloseable {
     /// The change is refused if it adds a problem that [#checkConfig] reports, such as a misspelled
     /// setting or a value that a member's PostgreSQL rejects. So is an empty result, and a change
     /// that no member tries because they reject this client's credentials. Other unknown keys are
-    /// stored.
+    /// stored. The progress listener gets a warning if the change ends synchronous replication, or
+    /// if a member's local configuration overrides it.
     public OperationResult editConfig(UnaryOperator<ConfigDocument> change) {
-        return checked(access -> new ConfigEdit(access).apply(change, false));
+        return checked(access -> new ConfigEdit(access, ConfigTrial.IF_NEEDED).apply(change));
     }
 
     /// Like [#editConfig(UnaryOperator)], but refuses only an empty result and invalid values of
     /// the cluster's own settings, such as `ttl`. The members still keep out what they cannot run
     /// with.
     public OperationResult forceConfig(UnaryOperator<ConfigDocument> change) {
-        return checked(access -> new ConfigEdit(access).apply(change, true));
+        return checked(access -> new ConfigEdit(access, ConfigTrial.NONE).apply(change));
     }
 
     /// Asks every member to try the result of the function, and changes nothing. If the function
     /// changes nothing, the present configuration is checked.
     public ConfigCheck checkConfig(UnaryOperator<ConfigDocument> change) {
         ClusterAccess access = callOnCluster();
-        return new ConfigReview(access, ConfigChange.of(config(access), change)).everywhere();
+        ConfigEdit edit = new ConfigEdit(access, ConfigTrial.ALWAYS);
+        return edit.check(edit.plan(config(access), change));
     }
 
     /// Waits until the chosen members have applied the dynamic configuration and their last reload,
@@ -440,10 +440,8 @@ public final class ClusterClient implements AutoCloseable {
     /// @param steps the number of changes to undo, at least 1
     public OperationResult undoConfig(int steps) {
         return checked(access ->
-                new ConfigEdit(access)
-                        .apply(
-                                current -> new ConfigPast(access).previous(current, steps, null),
-                                true));
+                new ConfigEdit(access, ConfigTrial.NONE)
+                        .apply(current -> new ConfigPast(access).previous(current, steps, null)));
     }
 
     /// Reloads the configuration file of a member, and fails if the member cannot apply it. The

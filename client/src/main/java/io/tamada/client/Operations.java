@@ -1,5 +1,6 @@
 package io.tamada.client;
 
+import io.tamada.dcs.config.ConfigPlan;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ClusterRoleChange;
 import io.tamada.client.internal.ConfigWait;
@@ -12,9 +13,7 @@ import io.tamada.client.internal.Reinitialization;
 import io.tamada.client.internal.Results;
 import io.tamada.client.internal.RollingRestart;
 import io.tamada.client.internal.StoreServerRemoval;
-import io.tamada.client.internal.config.ConfigChange;
 import io.tamada.client.internal.config.ConfigEdit;
-import io.tamada.client.internal.config.ConfigReview;
 import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.dcs.health.internal.RestartOrder;
 import io.tamada.ha.dcs.StoreServers;
@@ -132,18 +131,17 @@ public final class Operations {
                 .repeatable(true);
     }
 
-    /// Prepares a change of the dynamic configuration. It is stored whatever the check has found,
-    /// unless it is empty or conflicts with a concurrent change. The request is invalid if a member
-    /// that is to try it does not accept this client's credentials.
+    /// Prepares a change of the dynamic configuration. The request is invalid if the result is
+    /// empty or too large, or if a member that is to try it does not accept this client's
+    /// credentials. Running the operation accepts the problems of its plan. The change is then
+    /// checked again, and is a [Reason#CONFLICT] if it has a further problem, newly ends
+    /// synchronous replication or is overridden on a further member.
     public Operation<ConfigCheck> editConfig(
             UnaryOperator<ConfigDocument> change, ConfigTrial trial) {
         ClusterAccess access = calls.get();
-        ConfigEdit edit = new ConfigEdit(access);
-        Versioned<ConfigDocument> stored = edit.read();
-        ConfigChange wanted = ConfigChange.of(stored.value(), change);
-        ConfigCheck check = new ConfigReview(access, wanted).with(trial);
-        return new Operation<>(
-                access, check, () -> edit.write(stored, wanted.after(), trial, check));
+        ConfigEdit edit = new ConfigEdit(access, trial);
+        ConfigPlan plan = edit.prepare(change);
+        return new Operation<>(access, edit.check(plan), () -> edit.store(plan));
     }
 
     /// Prepares a reload of a member's configuration file.

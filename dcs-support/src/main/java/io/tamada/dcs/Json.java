@@ -34,9 +34,11 @@ public final class Json {
 
     private final JsonReader in;
     private final int valuesMax;
+    private final boolean uniqueKeys;
     private int values;
 
-    private Json(JsonReader in, int valuesMax) {
+    private Json(JsonReader in, int valuesMax, boolean uniqueKeys) {
+        this.uniqueKeys = uniqueKeys;
         this.in = in;
         this.valuesMax = valuesMax;
     }
@@ -46,10 +48,10 @@ public final class Json {
     ///
     /// @throws JsonException if the text is not strictly valid JSON; the message gives the position
     public static @Nullable Object parse(String text) {
-        return parse(text, Input.VALUES_MAX);
+        return parse(text, Input.VALUES_MAX, false);
     }
 
-    private static @Nullable Object parse(String text, int valuesMax) {
+    private static @Nullable Object parse(String text, int valuesMax, boolean uniqueKeys) {
         if (text.length() > LENGTH_MAX) {
             throw new JsonException(
                     "JSON: "
@@ -62,7 +64,7 @@ public final class Json {
         reader.setStrictness(Strictness.STRICT);
         reader.setNestingLimit(DEPTH_MAX);
         try {
-            Object value = new Json(reader, valuesMax).value();
+            Object value = new Json(reader, valuesMax, uniqueKeys).value();
             if (reader.peek() != JsonToken.END_DOCUMENT) {
                 throw new JsonException("JSON: more than one value");
             }
@@ -85,7 +87,16 @@ public final class Json {
 
     /// Like [#parseObject(String)], with another limit on the number of values.
     public static Map<String, @Nullable Object> parseObject(String text, int valuesMax) {
-        Object value = parse(text, valuesMax);
+        return asObject(parse(text, valuesMax, false));
+    }
+
+    /// Like [#parseObject(String, int)], for a text that a person has edited. A key that appears
+    /// twice in an object is an error.
+    public static Map<String, @Nullable Object> parseWithUniqueKeys(String text, int valuesMax) {
+        return asObject(parse(text, valuesMax, true));
+    }
+
+    private static Map<String, @Nullable Object> asObject(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
             @SuppressWarnings("unchecked") // names are strings: see object()
             Map<String, @Nullable Object> typed = (Map<String, @Nullable Object>) map;
@@ -147,6 +158,11 @@ public final class Json {
         in.beginObject();
         while (in.hasNext()) {
             String name = in.nextName();
+            if (uniqueKeys && map.containsKey(name)) {
+                throw new JsonException(
+                        "JSON: the key %s appears twice; remove one of them"
+                                .formatted(in.getPath().substring("$.".length())));
+            }
             map.put(name, value());
         }
         in.endObject();

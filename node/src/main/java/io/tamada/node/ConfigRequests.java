@@ -27,8 +27,8 @@ record ConfigRequests(
     public Check check(ConfigDocument candidate) throws InterruptedException {
         // The candidate may be stored next, so the present configuration must be in the history.
         var _ = currentHistory();
-        DynamicReview review =
-                DynamicReview.ofChange(node.status().settings().document(), candidate);
+        ConfigDocument present = node.status().settings().document();
+        DynamicReview review = DynamicReview.ofChange(present, candidate);
         ConfigurationCheck own = ownCheck(ClusterSettings.of(candidate));
         return new Check(
                 review.problems(),
@@ -36,6 +36,10 @@ record ConfigRequests(
                 own.rejected(),
                 own.alreadyRejected(),
                 own.warnings(),
+                OverriddenSettings.of(
+                        present.section("postgresql"),
+                        candidate.section("postgresql"),
+                        live.local().document().section("postgresql")),
                 own.restart());
     }
 

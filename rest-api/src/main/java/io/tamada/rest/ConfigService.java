@@ -16,12 +16,14 @@ public interface ConfigService {
     /// @param rejected what this member would not apply as written
     /// @param alreadyRejected those of `rejected` that the present configuration has too
     /// @param warnings connections that this member would refuse, and what it could not try
+    /// @param overridden the changed settings that this member's local configuration overrides
     record Check(
             List<String> problems,
             List<String> notes,
             List<String> rejected,
             List<String> alreadyRejected,
             List<String> warnings,
+            List<String> overridden,
             PendingRestart restart) {}
 
     /// @param time when the member first saw this configuration

@@ -1,5 +1,6 @@
 package io.tamada.client.internal;
 
+import io.tamada.dcs.config.TrialResult;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.ConfigDocument;
@@ -165,7 +166,7 @@ final class ConfigProgress {
     }
 
     private boolean isPublished(@Nullable Object reasons) {
-        return member.pendingRestart().equals(MemberFacts.pendingRestart(reasons));
+        return member.pendingRestart().equals(TrialResult.pendingRestart(reasons));
     }
 
     private static boolean isRunning(@Nullable Object state) {

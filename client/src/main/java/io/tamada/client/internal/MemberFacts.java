@@ -111,20 +111,4 @@ public record MemberFacts(MemberStatus member, MemberReport report, @Nullable Du
         return parts[0] * 10_000 + (parts.length == 2 ? parts[1] : parts[1] * 100 + parts[2]);
     }
 
-    /// Reads changes in the form of `pending_restart_reason`.
-    public static PendingRestart pendingRestart(@Nullable Object reasons) {
-        Map<String, PendingRestart.Change> changes = new HashMap<>();
-        if (reasons instanceof Map<?, ?> all) {
-            all.forEach((name, value) -> {
-                if (value instanceof Map<?, ?> values) {
-                    changes.put(
-                            String.valueOf(name),
-                            new PendingRestart.Change(
-                                    Objects.toString(values.get("old_value"), "?"),
-                                    Objects.toString(values.get("new_value"), "?")));
-                }
-            });
-        }
-        return new PendingRestart(changes);
-    }
 }

@@ -1,5 +1,7 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.Reason;
+import io.tamada.client.OperationResult;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import io.tamada.client.ClusterClient;
@@ -114,7 +116,7 @@ final class EditConfigCommand extends CtlCommand {
     private boolean force;
 
     private ConfigDocument original = ConfigDocument.EMPTY;
-    private boolean changed;
+    private ConfigDocument edited = ConfigDocument.EMPTY;
 
     EditConfigCommand(Ctl ctl) {
         super(ctl);
@@ -135,31 +137,53 @@ final class EditConfigCommand extends CtlCommand {
                 check ? ConfigTrial.ALWAYS : force ? ConfigTrial.NONE : ConfigTrial.IF_NEEDED;
         Operation<ConfigCheck> edit =
                 target.prepare().editConfig(before -> edited(target, before, edits), trial);
-        ConfigCheck result = edit.plan();
         if (check) {
-            console().print(ConfigText.check(result, Colors.of(ctl.host())));
+            console().print(ConfigText.check(edit.plan(), Colors.of(ctl.host())));
             console().line("Nothing was changed");
-            return result.isAcceptable() ? Outcome.DONE : Outcome.REFUSED;
+            return edit.plan().isAcceptable() ? Outcome.DONE : Outcome.REFUSED;
         }
-        if (!changed) {
-            return Outcome.DONE;
+        while (!edited.equals(original) && isConfirmed(edit.plan())) {
+            // For patronictl, a concurrent change of any setting is an error.
+            if (ctl.asPatronictl() && !target.config().equals(original)) {
+                throw new CtlError("Config modification aborted due to concurrent changes");
+            }
+            OperationResult result = edit.run();
+            if (force || result.reason() != Reason.CONFLICT) {
+                return report(required(result));
+            }
+            // If the configuration is the same, the members have something new to say about it.
+            edit =
+                    target.prepare()
+                            .editConfig(
+                                    now -> {
+                                        if (!now.equals(original)) {
+                                            throw new CtlError.Failed(result);
+                                        }
+                                        return edited;
+                                    },
+                                    trial);
+            console().line("The cluster has changed meanwhile, so nothing was done yet.");
         }
-        result.findings().stream().filter(found -> !found.isOk()).forEach(this::warn);
-        ctl.remark(ConfigText.restarts(result));
+        return Outcome.DONE;
+    }
+
+    /// Shows the plan, and asks unless `--force` was given.
+    private boolean isConfirmed(ConfigCheck plan) {
+        if (!undo && !plan.misplaced().isEmpty()) {
+            ctl.failIfStrict("Nothing was changed. " + String.join("; ", plan.misplaced()));
+        }
+        plan.findings().stream().filter(found -> !found.isOk()).forEach(this::warn);
+        ctl.remark(ConfigText.restarts(plan));
         if (!force && (STDIN.equals(apply) || STDIN.equals(replace))) {
             ctl.failIfStrict("Nothing was changed: a change from standard input requires --force");
             console().line("Use --force option to apply changes");
-            return Outcome.DONE;
+            return false;
         }
         if (!force && !ctl.dialogue().confirm("Apply these changes?")) {
             ctl.failIfStrict("Aborted edit-config");
-            return Outcome.DONE;
+            return false;
         }
-        // For patronictl, a concurrent change of any setting is an error.
-        if (ctl.asPatronictl() && !target.config().equals(original)) {
-            throw new CtlError("Config modification aborted due to concurrent changes");
-        }
-        return report(required(edit.run()));
+        return true;
     }
 
     @Override
@@ -194,7 +218,7 @@ final class EditConfigCommand extends CtlCommand {
             after = replacing(before, new ConfigEditor(ctl).edit(target.scope(), before));
         }
         original = before;
-        changed = !after.equals(before);
+        edited = after;
         // A change that is too large is refused later. Showing it would take minutes.
         if (!quiet && ConfigLimit.objection(before, after) == null) {
             show(before, after);
@@ -257,7 +281,7 @@ final class EditConfigCommand extends CtlCommand {
 
     /// Only the operator's own edit is shown with its secrets.
     private void show(ConfigDocument before, ConfigDocument after) {
-        if (!changed) {
+        if (after.equals(before)) {
             console().line(check ? "No change: checking the present configuration" : "Not changed");
         } else if (undo || check) {
             ConfigDifference.between(before, after).forEach(console()::line);
@@ -282,13 +306,13 @@ final class EditConfigCommand extends CtlCommand {
     /// A unified diff of the two configurations as YAML.
     private List<String> diff(ConfigDocument before, ConfigDocument after) {
         List<String> old = YamlText.of(before.root()).lines().toList();
-        List<String> edited = YamlText.of(after.root()).lines().toList();
+        List<String> now = YamlText.of(after.root()).lines().toList();
         List<String> lines =
                 UnifiedDiffUtils.generateUnifiedDiff(
                         ctl.asPatronictl() ? "" : "before",
                         ctl.asPatronictl() ? "" : "after",
                         old,
-                        DiffUtils.diff(old, edited),
+                        DiffUtils.diff(old, now),
                         CONTEXT_LINES);
         // Like diff(1), leave out the length of a range with one line.
         return lines.stream()

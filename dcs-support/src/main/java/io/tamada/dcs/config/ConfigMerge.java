@@ -26,8 +26,10 @@ public final class ConfigMerge {
             ConfigDocument after,
             ConfigDocument current,
             List<String> conflicts) {
-        return ConfigDocument.of(
-                merged("", before.root(), after.root(), current.root(), conflicts));
+        return current.equals(before)
+                ? after
+                : ConfigDocument.of(
+                        merged("", before.root(), after.root(), current.root(), conflicts));
     }
 
     private static Map<String, @Nullable Object> merged(

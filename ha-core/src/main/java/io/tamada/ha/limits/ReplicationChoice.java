@@ -30,10 +30,7 @@ public final class ReplicationChoice {
     /// settings if it names no mode. A refusal would stop the programs that keep applying their
     /// `bootstrap.dcs`.
     public static ConfigDocument kept(ConfigDocument before, ConfigDocument replacement) {
-        // A standby cluster keeps its mode for the time after its promotion.
-        ReplicationMode mode =
-                ClusterSettings.of(before.with("standby_cluster", null)).replication();
-        if (mode instanceof ReplicationMode.Asynchronous || namesMode(replacement)) {
+        if (!hasSynchronousMode(before) || namesMode(replacement)) {
             return replacement;
         }
         ConfigDocument kept = replacement;
@@ -43,6 +40,19 @@ public final class ReplicationChoice {
             }
         }
         return kept;
+    }
+
+    /// Whether commits wait for a standby, unless a session decides otherwise.
+    public static boolean isSynchronous(ConfigDocument dynamic) {
+        Object commit = dynamic.at("postgresql", "parameters", "synchronous_commit");
+        return (hasSynchronousMode(dynamic) || namesStandbys(dynamic))
+                && !String.valueOf(commit).matches("(?i)local|off|false|no|0");
+    }
+
+    /// A standby cluster keeps its mode for the time after its promotion.
+    private static boolean hasSynchronousMode(ConfigDocument dynamic) {
+        return !(ClusterSettings.of(dynamic.with("standby_cluster", null)).replication()
+                instanceof ReplicationMode.Asynchronous);
     }
 
     private static boolean namesMode(ConfigDocument dynamic) {

@@ -1,73 +1,82 @@
 package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
 import io.tamada.dcs.config.ConfigMerge;
-import io.tamada.dcs.config.Finding;
-import io.tamada.dcs.config.MemberTrials;
+import io.tamada.dcs.config.ConfigPlan;
+import io.tamada.dcs.config.ConfigPlan.Kind;
+import io.tamada.dcs.config.ConfigPlan.Remark;
+import io.tamada.dcs.config.TrialResult;
 import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
-import io.tamada.ha.settings.Refusals;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.dcs.config.Refusals;
 import io.tamada.rest.MemberRelay.Reply;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
-/// Edits the dynamic configuration as `tamadactl edit-config` does: a concurrent change of other
-/// settings is kept, and every member tries the result before it is stored.
+/// Gathers the facts for a [ConfigPlan], and returns the plan or stores its result.
 ///
 /// @param ownCheck this member's `POST /config-check`
 record ConfigEditEndpoint(
         HaNode node, StoreCommands store, ConfigEndpoint config, Endpoint ownCheck) {
 
-    private static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(30);
-
     static Operation operation() {
         return Operation.of(
                         "Reviews or stores an edit of the dynamic configuration. As with `tamadactl edit-config`, what others have changed meanwhile is kept, and all members try the result.")
                 .body(
-                        "`before`, the configuration that was edited, and `after`, the result. To store it, also the `revision` that its review returned.")
+                        "`before`, the configuration that was edited, and the result: either the object `after`, or its JSON `text`. To store it, also the `revision` and optionally the `basis` that its review returned.")
                 .query(
                         ConfigEndpoint.DRY_RUN,
-                        "If `true`, stores nothing and returns the review: the `current` configuration and its `revision`, the resulting `config`, whether that is `acceptable`, the `findings`, and the `conflicts`, which are the settings that somebody else has changed in another way. `config` has their values.")
+                        "If `true`, stores nothing and returns the review: the `current` configuration and its `revision`, the resulting `config`, whether that is `acceptable`, the `findings`, the `basis`, which stands for the findings with `needs_confirmation`, and the `conflicts`, which are the settings that somebody else has changed in another way. `config` has their values.")
                 .answers(200, "The review, or the new configuration.")
-                .answers(400, "A field is missing, or the edit is not acceptable.")
+                .answers(400, "A field is missing, a key appears twice, or the edit is not acceptable.")
                 .answers(
                         409,
-                        "The configuration is no longer at that revision, or the edit has conflicts.")
+                        "The configuration is no longer at that revision, the edit has conflicts, or a finding needs confirmation that is not in the `basis`.")
                 .answers(502, "The DCS rejected the write.")
                 .answers(503, "The DCS is unreachable, or another check is running.");
     }
 
     Response post(Request request) throws InterruptedException {
-        return switch (Bodies.required(request)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var body)
-                    when !(body.get("before") instanceof Map && body.get("after") instanceof Map)
-                            || !(request.isAsked(ConfigEndpoint.DRY_RUN)
-                                    || body.get("revision") instanceof String) ->
-                    Response.text(
-                            400,
-                            "before and after must be objects, and revision that of the review");
-            case Bodies.Body.Given(var body) ->
-                    switch (store.read()) {
-                        case ReadResult.Unknown(String problem) ->
-                                StoreCommands.unreachable(problem);
-                        case ReadResult.Seen(ClusterView view) ->
-                                edit(request, ConfigDocument.of(body), view);
-                    };
+        if (Bodies.required(request) instanceof Bodies.Body.Bad(Response answer)) {
+            return answer;
+        }
+        ConfigDocument body;
+        try {
+            body = strictly(((Request.Read.Complete) request.received()).text());
+            if (body.at("text") instanceof String text) {
+                body = body.with("after", strictly(text).root());
+            }
+        } catch (JsonException e) {
+            return Response.error(400, ErrorCode.INVALID_CONFIG, Errors.text(e));
+        }
+        if (!(body.at("before") instanceof Map && body.at("after") instanceof Map)
+                || !(request.isAsked(ConfigEndpoint.DRY_RUN)
+                        || body.at("revision") instanceof String)) {
+            return Response.text(
+                    400, "before and after must be objects, and revision that of the review");
+        }
+        return switch (store.read()) {
+            case ReadResult.Unknown(String problem) -> StoreCommands.unreachable(problem);
+            case ReadResult.Seen(ClusterView view) -> edit(request, body, view);
         };
+    }
+
+    private static ConfigDocument strictly(String json) {
+        return ConfigDocument.of(Json.parseWithUniqueKeys(json, Bodies.VALUES_MAX));
     }
 
     private Response edit(Request request, ConfigDocument body, ClusterView view)
@@ -76,10 +85,10 @@ record ConfigEditEndpoint(
         if (current == null) {
             return ConfigEndpoint.noConfig(view);
         }
+        ConfigDocument before = current.value();
         List<String> conflicts = new ArrayList<>();
-        ConfigDocument merged =
-                ConfigMerge.of(
-                        body.section("before"), body.section("after"), current.value(), conflicts);
+        ConfigDocument after =
+                ConfigMerge.of(body.section("before"), body.section("after"), before, conflicts);
         boolean dryRun = request.isAsked(ConfigEndpoint.DRY_RUN);
         if (!dryRun
                 && !(conflicts.isEmpty()
@@ -89,59 +98,45 @@ record ConfigEditEndpoint(
                     ErrorCode.CONFLICT,
                     "The configuration was changed meanwhile; review the edit again");
         }
-        Review review = new Review();
-        if (conflicts.isEmpty() && !merged.equals(current.value())) {
-            Response untried = review(request, view, current.value(), merged, review);
-            if (untried != null) {
-                return untried;
+        ConfigPlan plan = new ConfigPlan(view, before, after, List.of(), List.of(), List.of());
+        if (conflicts.isEmpty() && !after.equals(before) && plan.refusal() == null) {
+            String candidate = Json.compact(after.root());
+            Response own = ownCheck.answer(request.with(new Request.Read.Complete(candidate)));
+            if (own.status() != 200 && own.status() != 501) {
+                return own;
             }
+            Reply ownReply = new Reply.Answered(own.status(), "", own.bodyText());
+            TrialResult review = result(MemberStatus.builder(node.status().member().name()).build(), ownReply);
+            plan =
+                    new ConfigPlan(
+                            view,
+                            before,
+                            after,
+                            review.texts("problems"),
+                            review.texts("notes"),
+                            trials(view, candidate, ownReply));
         }
-        List<String> problems = review.problems();
-        if (!dryRun) {
-            return problems.isEmpty()
-                    ? config.store(current, merged)
-                    : Response.error(
-                            400,
-                            ErrorCode.INVALID_CONFIG,
-                            "Nothing was changed. " + Refusals.of(problems));
+        if (dryRun) {
+            Map<String, Object> document = new LinkedHashMap<>();
+            document.put("revision", current.revision().value());
+            document.put("current", before.root());
+            document.put("config", after.root());
+            document.put("conflicts", conflicts);
+            document.put("acceptable", conflicts.isEmpty() && plan.problems().isEmpty());
+            document.put("findings", findings(plan));
+            document.put("basis", plan.accepted().token());
+            return Response.json(200, document);
         }
-        Map<String, Object> document = new LinkedHashMap<>();
-        document.put("revision", current.revision().value());
-        document.put("current", current.value().root());
-        document.put("config", merged.root());
-        document.put("conflicts", conflicts);
-        document.put("acceptable", conflicts.isEmpty() && problems.isEmpty());
-        document.put("findings", review.document());
-        return Response.json(200, document);
+        if (!plan.problems().isEmpty()) {
+            return Response.error(
+                    400, ErrorCode.INVALID_CONFIG, "Nothing was changed. " + plan.problems());
+        }
+        return body.at("basis") instanceof String basis && !plan.accepted().isCoveredBy(basis)
+                ? Response.error(409, ErrorCode.CONFLICT, Plan.CHANGED)
+                : config.store(current, after);
     }
 
-    /// Returns the response of this member if it could not judge the change, otherwise null.
-    private @Nullable Response review(
-            Request request,
-            ClusterView view,
-            ConfigDocument before,
-            ConfigDocument after,
-            Review review)
-            throws InterruptedException {
-        Response refusal = ConfigEndpoint.refusal(view, before, after);
-        if (refusal != null) {
-            review.add(new Finding(true, refusal.bodyText()), null);
-            return null;
-        }
-        String candidate = Json.compact(after.root());
-        Response own = ownCheck.answer(request.with(new Request.Read.Complete(candidate)));
-        if (own.status() != 200 && own.status() != 501) {
-            return own;
-        }
-        Reply ownReply = new Reply.Answered(own.status(), "", own.bodyText());
-        Map<?, ?> general = MemberTrials.answer(own.status(), own.bodyText());
-        Finding.ofDocument(
-                        before,
-                        after,
-                        Finding.texts(general.get("problems")),
-                        Finding.texts(general.get("notes")))
-                .forEach(finding -> review.add(finding, null));
-
+    private List<TrialResult> trials(ClusterView view, String candidate, Reply own) {
         AllMembers all = new AllMembers(node);
         List<MemberStatus> members = List.copyOf(view.members().values());
         List<Reply> replies =
@@ -149,90 +144,53 @@ record ConfigEditEndpoint(
                         members,
                         member ->
                                 all.isSelf(member)
-                                        ? ownReply
+                                        ? own
                                         : all.send(
                                                 member,
                                                 "POST",
                                                 "/config-check",
                                                 candidate,
-                                                TRIAL_TIMEOUT),
+                                                TrialResult.TIMEOUT),
                         () -> new Reply.Silent("the request was cancelled"));
-        boolean needsTrial = Finding.needsTrial(before, after);
-        MemberTrials trials =
-                MemberTrials.of(
-                        IntStream.range(0, members.size())
-                                .mapToObj(i -> reply(members.get(i), replies.get(i), needsTrial))
-                                .toList(),
-                        true);
-        trials.findings().forEach((finding, whose) -> whose.forEach(m -> review.add(finding, m)));
-        trials.answers()
-                .forEach((member, answer) -> {
-                    if (answer.get("restart") instanceof Map<?, ?> restart
-                            && !restart.isEmpty()
-                            && trials.findingsOf(member).stream().noneMatch(Finding::refuses)) {
-                        review.add(restartNeeded(restart, answer.get("restart_order")), member);
-                    }
-                });
-        return null;
+        return IntStream.range(0, members.size())
+                .mapToObj(i -> result(members.get(i), replies.get(i)))
+                .toList();
     }
 
-    private static MemberTrials.Reply reply(MemberStatus member, Reply reply, boolean needsTrial) {
+    private static TrialResult result(MemberStatus member, Reply reply) {
         return switch (reply) {
-            case Reply.Silent(String problem) ->
-                    new MemberTrials.Reply(member, 0, "", problem, false);
+            case Reply.Silent(String problem) -> TrialResult.of(member, 0, "", problem);
             case Reply.Answered(int status, _, String text) ->
-                    new MemberTrials.Reply(
-                            member,
-                            status,
-                            text,
-                            text,
-                            needsTrial && ErrorCode.ofStatus(status) == ErrorCode.ACCESS_DENIED);
+                    TrialResult.of(member, status, text, text);
         };
     }
 
-    private static Finding restartNeeded(Map<?, ?> parameters, @Nullable Object order) {
-        return new Finding(
-                false,
-                "restart needed for %s, in this order: %s"
-                        .formatted(
-                                String.join(", ", Finding.texts(List.copyOf(parameters.keySet()))),
-                                String.join(", ", Finding.texts(order))));
-    }
-
-    /// The findings, each with the members that have it.
-    private static final class Review {
-        private final Map<Finding, List<String>> found = new LinkedHashMap<>();
-
-        /// @param member null for a finding that is the same on all
-        void add(Finding finding, @Nullable MemberStatus member) {
+    private static List<Map<String, Object>> findings(ConfigPlan plan) {
+        Map<Remark, List<String>> remarks = new LinkedHashMap<>(plan.remarks());
+        remarks.keySet().removeIf(remark -> remark.kind() == Kind.NO_OBJECTION);
+        if (plan.problems().isEmpty()) {
+            plan.restarts().forEach((member, restart) -> {
+                String text =
+                        "restart needed for %s, in this order: %s"
+                                .formatted(
+                                        String.join(", ", new TreeSet<>(restart.reasons().keySet())),
+                                        String.join(", ", ConfigReviewEndpoint.order(restart)));
+                remarks.computeIfAbsent(new Remark(Kind.WARNING, text), _ -> new ArrayList<>())
+                        .add(member);
+            });
+        }
+        List<Map<String, Object>> findings = new ArrayList<>();
+        remarks.forEach((remark, members) -> {
+            Map<String, Object> finding = new LinkedHashMap<>();
+            finding.put("members", members);
             // A refused value is not stored, so nothing is used in its place.
-            Finding worded =
-                    finding.refuses()
-                            ? new Finding(true, Refusals.of(List.of(finding.text())))
-                            : finding;
-            List<String> members = found.computeIfAbsent(worded, _ -> new ArrayList<>());
-            if (member != null) {
-                members.add(member.name().value());
-            }
-        }
-
-        List<String> problems() {
-            return found.keySet().stream().filter(Finding::refuses).map(Finding::text).toList();
-        }
-
-        List<Map<String, Object>> document() {
-            List<Map<String, Object>> all = new ArrayList<>();
-            found.forEach((finding, members) ->
-                    all.add(
-                            new TreeMap<>(
-                                    Map.of(
-                                            "refuses",
-                                            finding.refuses(),
-                                            "message",
-                                            finding.text(),
-                                            "members",
-                                            members))));
-            return all;
-        }
+            finding.put(
+                    "message",
+                    remark.isProblem() ? Refusals.of(List.of(remark.text())) : remark.text());
+            finding.put("refuses", remark.isProblem());
+            finding.put("needs_confirmation", remark.kind() == Kind.NEEDS_CONFIRMATION);
+            findings.add(finding);
+        });
+        return findings;
     }
 }

@@ -1,5 +1,7 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.plan.internal.Plan;
+import io.tamada.dcs.config.ConfigPlan;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.HaNode;
@@ -17,7 +19,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.Versioned;
-import io.tamada.ha.settings.Refusals;
+import io.tamada.dcs.config.Refusals;
 import io.tamada.ha.upgrade.UpgradeCommands;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
@@ -192,34 +194,20 @@ public final class ConfigEndpoint {
     }
 
     /// Returns why the configuration cannot be stored; null if it can.
-    static @Nullable Response refusal(
+    private static @Nullable Response refusal(
             ClusterView view, ConfigDocument before, ConfigDocument after) {
-        String untimely = UpgradeCommands.pauseObjection(view, before, after);
-        if (untimely != null) {
-            return Response.error(409, ErrorCode.NOT_READY, untimely);
+        Plan.Refused obstacle = ConfigPlan.obstacle(view, before, after);
+        if (obstacle != null) {
+            int status = obstacle.code() == ErrorCode.NOT_READY ? 409 : 413;
+            return Response.error(status, obstacle.code(), obstacle.message());
         }
-
-        String tooLarge = ConfigLimit.objection(before, after);
-        if (tooLarge != null) {
-            return Response.error(
-                    413, ErrorCode.INVALID_CONFIG, tooLarge + "; nothing was changed");
-        }
-
-        List<String> mistakes = added(mistakes(before), mistakes(after));
-        if (!mistakes.isEmpty()) {
-            return Response.error(
-                    400,
-                    ErrorCode.INVALID_CONFIG,
-                    "Invalid configuration; nothing was changed. " + String.join("; ", mistakes));
-        }
-        return null;
-    }
-
-    /// Without the fallbacks, which another `profile` would change.
-    private static List<String> mistakes(ConfigDocument document) {
-        return ClusterSettings.mistakes(document).stream()
-                .map(mistake -> Refusals.of(List.of(mistake)))
-                .toList();
+        List<String> mistakes = ConfigPlan.newMistakes(before, after);
+        return mistakes.isEmpty()
+                ? null
+                : Response.error(
+                        400,
+                        ErrorCode.INVALID_CONFIG,
+                        "Invalid configuration; nothing was changed. " + Refusals.of(mistakes));
     }
 
     private static List<String> added(List<String> before, List<String> after) {

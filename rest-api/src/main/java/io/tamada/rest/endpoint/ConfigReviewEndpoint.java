@@ -27,7 +27,7 @@ record ConfigReviewEndpoint(HostProgram program) {
                 .body("The complete configuration.")
                 .answers(
                         200,
-                        "The lists `problems` and `notes` (the same on all members), `rejected`, `already_rejected` and `warnings`, the parameters that need a `restart`, and the `restart_order`.")
+                        "The lists `problems` and `notes` (the same on all members), `rejected`, `already_rejected` and `warnings`, the changed settings that are `overridden` by its local configuration, the parameters that need a `restart`, and the `restart_order`.")
                 .answers(400, "The body is not a JSON object.")
                 .answers(501, NO_SERVICE)
                 .answers(503, "Another check is running.");
@@ -82,12 +82,13 @@ record ConfigReviewEndpoint(HostProgram program) {
         document.put("rejected", check.rejected());
         document.put("already_rejected", check.alreadyRejected());
         document.put("warnings", check.warnings());
+        document.put("overridden", check.overridden());
         document.put("restart", restart);
         document.put("restart_order", order(check.restart()));
         return document;
     }
 
-    private static List<String> order(PendingRestart restart) {
+    static List<String> order(PendingRestart restart) {
         List<String> order = new ArrayList<>();
         if (restart.beginsWithStandbys()) {
             order.add("standbys");

@@ -1,7 +1,7 @@
 // The editor of the dynamic configuration. The member merges and judges each edit.
 
 import { ask, exactJson, Refused } from "./api.js";
-import { Dialog, field, paragraph } from "./dialogs.js";
+import { Dialog, field, input, paragraph } from "./dialogs.js";
 import { make } from "./page.js";
 
 // done: is called when a change has ended.
@@ -22,7 +22,7 @@ export function editConfig(done) {
 
   async function review() {
     const after = parsed(text.value);
-    const found = await ask("/config-edit?dry_run=true", "POST", { before, after });
+    const found = await ask("/config-edit?dry_run=true", "POST", { before, text: text.value });
     if (found.conflicts.length) {
       load(found.current, found.config);
       throw new Error(`Somebody else has changed these settings meanwhile:\n${found.conflicts.map(name => conflict(name, found.current, after)).join("\n")}\n`
@@ -34,24 +34,33 @@ export function editConfig(done) {
       edit();
       throw new Error(`This change is refused:\n${found.findings.filter(finding => finding.refuses).map(sentence).join("\n")}`);
     }
-    const remarks = found.findings.map(finding => make("p", { class: "warn" }, sentence(finding)));
+    const boxes = [];
+    const remarks = found.findings.map(finding => {
+      if (!finding.needs_confirmation) return make("p", { class: "warn" }, sentence(finding));
+      boxes.push(input("checkbox"));
+      return field(sentence(finding), boxes.at(-1));
+    });
+    const go = () => {
+      if (boxes.some(box => !box.checked)) throw new Error("Confirm each of the warnings first.");
+      return apply(after, found);
+    };
     dialog.show({
       title: "Apply this change?",
       body: [table(rows), ...(remarks.length ? remarks : [paragraph("Every member accepts it, and none needs a restart.")])],
-      goText: "Apply", go: () => apply(after, found.revision), back: edit,
+      goText: "Apply", go, danger: boxes.length > 0, back: edit,
     });
   }
 
-  async function apply(after, revision) {
+  async function apply(after, { revision, basis }) {
     try {
       await dialog.run("Change of the configuration", async () => {
-        await ask("/config-edit", "POST", { before, after, revision });
+        await ask("/config-edit", "POST", { before, after, revision, basis });
         return "The configuration was changed.";
       });
     } catch (problem) {
       if (!(problem instanceof Refused && problem.code === "conflict")) throw problem;
       await review();
-      throw new Error("Somebody else has changed the configuration meanwhile. Your change was checked again, and is not applied yet.");
+      throw new Error("The cluster or its configuration has changed meanwhile. Your change was checked again, and is not applied yet.");
     }
   }
 

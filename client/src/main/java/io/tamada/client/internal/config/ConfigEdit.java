@@ -7,126 +7,190 @@ import io.tamada.client.OperationResult;
 import io.tamada.client.Reason;
 import io.tamada.client.Verdict;
 import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.GroupView;
+import io.tamada.client.internal.MemberFacts;
+import io.tamada.client.internal.RestReply;
 import io.tamada.client.internal.Results;
+import io.tamada.client.internal.RollingPlan;
+import io.tamada.configuration.ConfigDifference;
+import io.tamada.configuration.DynamicReview;
+import io.tamada.configuration.JavaValues;
+import io.tamada.dcs.config.ConfigMerge;
+import io.tamada.dcs.config.ConfigPlan;
+import io.tamada.dcs.config.ConfigPlan.Kind;
+import io.tamada.dcs.config.TrialResult;
+import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
-import io.tamada.ha.limits.ConfigLimit;
-import io.tamada.ha.limits.EmptyConfig;
 import io.tamada.ha.limits.UnreadConfig;
-import io.tamada.ha.model.ClusterSettings;
-import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
-import io.tamada.ha.settings.Refusals;
-import io.tamada.ha.upgrade.UpgradeCommands;
+import io.tamada.dcs.config.Refusals;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
-/// Changes the dynamic configuration with compare-and-set. A concurrent change of other settings is
-/// kept.
-public record ConfigEdit(ClusterAccess access) {
+/// Gathers the facts for a [ConfigPlan], and stores its result with compare-and-set. A concurrent
+/// change of other settings is kept.
+public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
 
     /// Each further attempt means that another change has been stored.
     private static final int WRITES_MAX = 100;
 
-    /// @throws InvalidRequest if the cluster has no dynamic configuration
-    public Versioned<ConfigDocument> read() {
-        ClusterView view = access.dcs().read().view();
-        if (view.unreadConfig() != null) {
-            throw new InvalidRequest(Reason.NOT_READY, UnreadConfig.REFUSAL);
+    /// Merges a patch whose top-level keys may be dotted paths. A key that is stored with its dots
+    /// can still be deleted by its name.
+    public static ConfigDocument patched(
+            ConfigDocument config, Map<String, ? extends @Nullable Object> patch) {
+        ConfigDocument result = config;
+        for (Map.Entry<String, ? extends @Nullable Object> entry : patch.entrySet()) {
+            String key = entry.getKey();
+            Object value = entry.getValue();
+            if (value != null) {
+                result = result.patched(ConfigDocument.EMPTY.with(key, value));
+            } else if (result.root().containsKey(key)) {
+                result = result.patched(ConfigDocument.of(Collections.singletonMap(key, null)));
+            } else {
+                result = result.with(key, null);
+            }
         }
-        Versioned<ConfigDocument> stored = view.config();
-        if (stored == null) {
-            throw new InvalidRequest(
-                    Reason.NOT_READY,
-                    "The config key does not exist in the cluster " + access.dcs().name());
-        }
-        return stored;
+        return result;
     }
 
-    /// The invalid values that are in `after` but not in `before`.
-    public static List<String> newProblems(ConfigDocument before, ConfigDocument after) {
-        List<String> known = ClusterSettings.of(before).problems();
-        return ClusterSettings.of(after).problems().stream()
-                .filter(problem -> !known.contains(problem))
-                .toList();
-    }
-
-    /// Applies a change unless it adds a problem.
+    /// Plans an edit that could be stored.
     ///
-    /// @param force whether to leave the values that are for PostgreSQL, and unknown keys,
-    ///   unchecked
-    public OperationResult apply(UnaryOperator<ConfigDocument> edit, boolean force) {
-        Versioned<ConfigDocument> stored = read();
-        ConfigChange change = ConfigChange.of(stored.value(), edit);
-        List<String> problems = change.isEmpty() ? List.of() : problems(change, force);
+    /// @throws InvalidRequest if the plan is a refusal
+    public ConfigPlan prepare(UnaryOperator<ConfigDocument> edit) {
+        return storable(plan(stored(access.dcs().read()).value(), edit));
+    }
+
+    /// @param edit its result may have values such as a duration
+    public ConfigPlan plan(ConfigDocument before, UnaryOperator<ConfigDocument> edit) {
+        ConfigDocument after = ConfigDocument.of(JavaValues.plain(edit.apply(before).root()));
+        return plan(access.dcs().read(), before, after);
+    }
+
+    private ConfigPlan plan(GroupView group, ConfigDocument before, ConfigDocument after) {
+        DynamicReview review =
+                DynamicReview.ofChange(before.equals(after) ? ConfigDocument.EMPTY : before, after);
+        boolean asks =
+                switch (trial) {
+                    case NONE -> false;
+                    case IF_NEEDED -> ConfigPlan.needsTrial(before, after);
+                    case ALWAYS -> true;
+                };
+        List<TrialResult> trials =
+                asks
+                        ? MemberFacts.concurrently(group.members(), member -> ask(member, after))
+                        : List.of();
+        return new ConfigPlan(
+                group.view(), before, after, review.problems(), review.notes(), trials);
+    }
+
+    private TrialResult ask(MemberStatus member, ConfigDocument config) {
+        RestReply reply =
+                access.api()
+                        .call(member, "POST", "config-check", config.root(), TrialResult.TIMEOUT);
+        String body = reply instanceof RestReply.Answered answered ? answered.body() : "";
+        return TrialResult.of(member, reply.statusOrZero(), body, reply.details());
+    }
+
+    private ConfigPlan storable(ConfigPlan plan) {
+        if (access.dcs().limit().hasPassed()) {
+            throw new InvalidRequest(
+                    Reason.TIMED_OUT,
+                    "Nothing was changed, because the members did not try the configuration in time");
+        }
+        Plan.Refused refusal = plan.refusal();
+        if (refusal != null) {
+            throw new InvalidRequest(Reason.valueOf(refusal.code().name()), refusal.message());
+        }
+        return plan;
+    }
+
+    /// Presents a plan in the types of the public API.
+    public ConfigCheck check(ConfigPlan plan) {
+        List<Verdict> findings = new ArrayList<>();
+        plan.remarks().forEach((remark, members) -> {
+            Verdict.Level level =
+                    switch (remark.kind()) {
+                        case MISPLACED, PROBLEM -> Verdict.Level.PROBLEM;
+                        case NEEDS_CONFIRMATION, ADJUSTED, WARNING -> Verdict.Level.WARNING;
+                        case NO_OBJECTION -> Verdict.Level.OK;
+                    };
+            String about = members.isEmpty() ? "configuration" : String.join(", ", members);
+            findings.add(new Verdict(level, about, remark.text(), ""));
+        });
+        findings.sort(Comparator.comparing(Verdict::level).reversed());
+        return new ConfigCheck(
+                ConfigDifference.between(plan.before(), plan.after()),
+                findings,
+                plan.lines(Kind.MISPLACED),
+                plan.restarts(),
+                plan.restarts().isEmpty()
+                        ? List.of()
+                        : RollingPlan.order(access.dcs().read(), plan.restarts()));
+    }
+
+    /// Stores an edit at once, unless it adds a problem. Without a trial, only the cluster's own
+    /// settings must be valid.
+    public OperationResult apply(UnaryOperator<ConfigDocument> edit) {
+        ConfigPlan plan = prepare(edit);
+        if (plan.after().equals(plan.before())) {
+            return Results.already("Not changed");
+        }
+        // Nobody would see the warning that a value is adjusted.
+        List<String> invalid = new ArrayList<>(ConfigPlan.newMistakes(plan.before(), plan.after()));
+        invalid.addAll(plan.lines(Kind.ADJUSTED));
+        String problems =
+                invalid.isEmpty() && trial != ConfigTrial.NONE
+                        ? plan.problems()
+                        : Refusals.of(invalid);
         if (!problems.isEmpty()) {
-            throw new InvalidRequest(Reason.INVALID_CONFIG, Refusals.of(problems));
+            throw new InvalidRequest(Reason.INVALID_CONFIG, problems);
         }
-        return write(stored, change.after(), merged -> problems(merged, force));
+        plan.lines(Kind.NEEDS_CONFIRMATION).forEach(access.progress()::warning);
+        new ConfigPast(access).mark();
+        return store(plan, false);
     }
 
-    /// Without a problem, it also has the members record the configuration that is to be replaced.
-    private List<String> problems(ConfigChange change, boolean force) {
-        List<String> problems = newProblems(change.before(), change.after());
-        if (problems.isEmpty() && !force) {
-            problems = problems(new ConfigReview(access, change).whereNeeded());
-        }
-        if (problems.isEmpty()) {
-            new ConfigPast(access).mark();
-        }
-        return problems;
+    /// Stores an edit, unless a new plan has something that the user has not confirmed.
+    public OperationResult store(ConfigPlan confirmed) {
+        return store(confirmed, true);
     }
 
-    private static List<String> problems(ConfigCheck check) {
-        return check.findings().stream()
-                .filter(Verdict::isProblem)
-                .map(found -> found.about() + ": " + found.says())
-                .toList();
-    }
-
-    /// Stores a change that the caller has checked.
-    public OperationResult write(Versioned<ConfigDocument> stored, ConfigDocument after) {
-        return write(stored, after, _ -> List.of());
-    }
-
-    /// Stores a change whose check the caller has accepted. Merged with a concurrent change, it is
-    /// tried again, and must have no further problem.
-    public OperationResult write(
-            Versioned<ConfigDocument> stored,
-            ConfigDocument after,
-            ConfigTrial trial,
-            ConfigCheck accepted) {
-        return write(
-                stored,
-                after,
-                merged ->
-                        problems(new ConfigReview(access, merged).with(trial)).stream()
-                                .filter(problem -> !problems(accepted).contains(problem))
-                                .toList());
-    }
-
-    /// @param objections finds the problems of the change when it has been merged with another
-    private OperationResult write(
-            Versioned<ConfigDocument> first,
-            ConfigDocument after,
-            Function<ConfigChange, List<String>> objections) {
-        ConfigChange wanted = new ConfigChange(first.value(), after);
-        Versioned<ConfigDocument> stored = first;
-        ConfigChange change = wanted;
+    /// @param isOld whether the plan must be made again even if the configuration is the same
+    private OperationResult store(ConfigPlan confirmed, boolean isOld) {
         List<String> conflicts = new ArrayList<>();
-        for (int attempt = 0; attempt < WRITES_MAX && conflicts.isEmpty(); attempt++) {
-            if (change.isEmpty()) {
+        for (int attempt = 0; attempt < WRITES_MAX; attempt++) {
+            GroupView group = access.dcs().read();
+            Versioned<ConfigDocument> stored = stored(group);
+            ConfigDocument merged =
+                    ConfigMerge.of(
+                            confirmed.before(), confirmed.after(), stored.value(), conflicts);
+            if (!conflicts.isEmpty()) {
+                break;
+            }
+            if (merged.equals(stored.value())) {
                 return Results.already("Not changed");
             }
-            requireStorable(change);
+            if (isOld || !stored.value().equals(confirmed.before())) {
+                List<String> news =
+                        new ArrayList<>(
+                                storable(plan(group, stored.value(), merged)).accepted().basis());
+                news.removeAll(confirmed.accepted().basis());
+                if (!news.isEmpty()) {
+                    return Results.refused(
+                            Reason.CONFLICT, Plan.CHANGED + " (" + Refusals.of(news) + ")");
+                }
+            }
             switch (access.dcs()
-                    .write(
-                            new DcsEntry.Config(change.after()),
-                            Precondition.at(stored.revision()))) {
+                    .write(new DcsEntry.Config(merged), Precondition.at(stored.revision()))) {
                 case WriteResult.Applied _ -> {
                     return Results.done("Configuration changed");
                 }
@@ -136,21 +200,10 @@ public record ConfigEdit(ClusterAccess access) {
                                     .formatted(problem));
                 }
                 case WriteResult.Refused(String reason) -> {
-                    Versioned<ConfigDocument> current = read();
-                    if (current.equals(stored)) {
+                    if (stored(access.dcs().read()).equals(stored)) {
                         return Results.refused(
                                 Reason.DCS_REJECTED,
                                 "The DCS rejected the configuration: " + reason);
-                    }
-                    stored = current;
-                    change = wanted.onto(current.value(), conflicts);
-                    // Two changes can each be valid, and not together.
-                    newProblems(change.before(), change.after()).stream()
-                            .filter(problem ->
-                                    !newProblems(wanted.before(), after).contains(problem))
-                            .forEach(conflicts::add);
-                    if (conflicts.isEmpty() && !change.isEmpty()) {
-                        conflicts.addAll(objections.apply(change));
                     }
                 }
             }
@@ -161,20 +214,16 @@ public record ConfigEdit(ClusterAccess access) {
                         + (conflicts.isEmpty() ? "" : " (" + String.join("; ", conflicts) + ")"));
     }
 
-    private void requireStorable(ConfigChange change) {
-        String tooLarge = ConfigLimit.objection(change.before(), change.after());
-        if (tooLarge != null) {
-            throw new InvalidRequest(Reason.INVALID_CONFIG, tooLarge + "; nothing was changed");
+    private Versioned<ConfigDocument> stored(GroupView group) {
+        Versioned<ConfigDocument> stored = group.view().config();
+        if (stored == null) {
+            throw new InvalidRequest(
+                    Reason.NOT_READY,
+                    group.view().unreadConfig() != null
+                            ? UnreadConfig.REFUSAL
+                            : "The config key does not exist in the cluster "
+                                    + access.dcs().name());
         }
-        String empty = EmptyConfig.objection(change.before(), change.after());
-        if (empty != null) {
-            throw new InvalidRequest(Reason.INVALID_CONFIG, empty);
-        }
-        String untimely =
-                UpgradeCommands.pauseObjection(
-                        access.dcs().read().view(), change.before(), change.after());
-        if (untimely != null) {
-            throw new InvalidRequest(Reason.NOT_READY, untimely);
-        }
+        return stored;
     }
 }

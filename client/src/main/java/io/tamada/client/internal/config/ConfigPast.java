@@ -7,7 +7,6 @@ import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.MemberApi;
 import io.tamada.client.internal.Refusal;
 import io.tamada.client.internal.RestReply;
-import io.tamada.dcs.config.Finding;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.ClusterSettings;
@@ -166,12 +165,12 @@ public record ConfigPast(ClusterAccess access) {
         List<ConfigRevision> revisions = new ArrayList<>();
         if (answer instanceof List<?> list) {
             for (Object item : list) {
-                if (item instanceof Map<?, ?> entry) {
+                if (item instanceof Map<?, ?> entry && entry.get("changes") instanceof List<?> lines) {
                     Timestamps.parse(String.valueOf(entry.get("time")))
                             .ifPresent(time ->
                                     revisions.add(
                                             new ConfigRevision(
-                                                    time, Finding.texts(entry.get("changes")))));
+                                                    time, lines.stream().map(String::valueOf).toList())));
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.tamada.client.internal.upgrade;
 
+import io.tamada.client.ConfigTrial;
 import io.tamada.client.Changed;
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.OperationResult;
@@ -124,16 +125,10 @@ public final class MajorUpgrade {
         Changed changed = Changed.NO;
         OptionalLong locks = checked.locks();
         if (locks.isPresent()) {
-            ConfigEdit edit = new ConfigEdit(access);
-            Versioned<ConfigDocument> stored = edit.read();
-            ConfigDocument patch =
-                    ConfigDocument.of(
-                            Map.of(
-                                    "postgresql",
-                                    Map.of(
-                                            "parameters",
-                                            Map.of(UpgradePlanner.LOCKS, locks.getAsLong()))));
-            OperationResult raised = edit.write(stored, stored.value().patched(patch));
+            ConfigEdit edit = new ConfigEdit(access, ConfigTrial.NONE);
+            String name = "postgresql.parameters." + UpgradePlanner.LOCKS;
+            OperationResult raised =
+                    edit.store(edit.prepare(config -> config.with(name, locks.getAsLong())));
             if (raised.outcome() != Outcome.DONE) {
                 return raised;
             }

@@ -1,4 +1,4 @@
-package io.tamada.ha.settings;
+package io.tamada.dcs.config;
 
 import java.util.List;
 import java.util.regex.Pattern;
