@@ -121,12 +121,14 @@ turn_on_tls() {
     block security 'Turn on TLS' 2 | round
     run "$proxy" <<<'! curl -f http://10.0.0.1:8008/health'
     eventually prints 2 sql "$any_primary" 'SELECT count(*) FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE ssl'
-    block security 'Turn on TLS' 3 | round
+    block security 'Turn on TLS' 3 >"$work/host1/rules.yml"
+    run 1 <<<'tamadactl edit-config --force --apply /rules.yml'
+    eventually clear_text_fails
 }
 
-refuses_clear_text() {
-    ! sql "$any_primary sslmode=disable" 'SELECT 1' 2>/dev/null || fail "a login in clear text works"
-}
+clear_text_fails() { ! sql "$any_primary sslmode=disable" 'SELECT 1' 2>/dev/null; }
+
+refuses_clear_text() { clear_text_fails || fail "a login in clear text works"; }
 
 install_pgbackrest() {
     run "$1" <<<'apt install pgbackrest'

@@ -17,7 +17,13 @@ kubernetes:
 bootstrap:
   dcs:
     synchronous_mode: quorum  # a commit waits for any one standby, so a failover loses none
-    postgresql: {use_pg_rewind: true}
+    postgresql:
+      use_pg_rewind: true
+      pg_hba:
+        - local all all peer
+        - host all all 127.0.0.1/32 scram-sha-256      # the agent itself
+        - host replication replicator 10.0.0.0/24 scram-sha-256
+        - host all all 10.0.0.0/24 scram-sha-256
   initdb: [data-checksums, {encoding: UTF8}]
 
 postgresql:
@@ -25,11 +31,6 @@ postgresql:
   connect_address: 10.0.0.1:5432
   data_dir: /var/lib/postgresql/tamada
   pgpass: /var/lib/tamada/pgpass
-  pg_hba:
-    - local all all peer
-    - host all all 127.0.0.1/32 scram-sha-256      # the agent itself
-    - host replication replicator 10.0.0.0/24 scram-sha-256
-    - host all all 10.0.0.0/24 scram-sha-256
   authentication:
     superuser: {username: postgres, password: '#FIXME'}
     replication: {username: replicator, password: '#FIXME'}

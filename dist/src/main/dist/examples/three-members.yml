@@ -28,6 +28,11 @@ bootstrap:
     postgresql:
       use_pg_rewind: true
       parameters: {max_connections: 100, shared_buffers: 1GB}
+      pg_hba:
+        - local all all peer
+        - host all all 127.0.0.1/32 scram-sha-256      # the agent itself
+        - host replication replicator 10.0.0.0/24 scram-sha-256
+        - host all all 10.0.0.0/24 scram-sha-256
   initdb: [data-checksums, {encoding: UTF8}]
 
 postgresql:
@@ -35,11 +40,6 @@ postgresql:
   connect_address: 10.0.0.1:5432
   data_dir: /var/lib/postgresql/tamada
   # bin_dir: /usr/lib/postgresql/17/bin   # needed if several versions are installed
-  pg_hba:
-    - local all all peer
-    - host all all 127.0.0.1/32 scram-sha-256      # the agent itself
-    - host replication replicator 10.0.0.0/24 scram-sha-256
-    - host all all 10.0.0.0/24 scram-sha-256
   authentication:
     superuser: {username: postgres, password: '#FIXME'}
     replication: {username: replicator, password: '#FIXME'}

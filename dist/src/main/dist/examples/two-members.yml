@@ -22,18 +22,19 @@ raft:
 bootstrap:
   dcs:
     synchronous_mode: true
-    postgresql: {use_pg_rewind: true}
+    postgresql:
+      use_pg_rewind: true
+      pg_hba:
+        - local all all peer
+        - host all all 127.0.0.1/32 scram-sha-256      # the agent itself
+        - host replication replicator 10.0.0.0/24 scram-sha-256
+        - host all all 10.0.0.0/24 scram-sha-256
   initdb: [data-checksums, {encoding: UTF8}]
 
 postgresql:
   listen: 0.0.0.0:5432
   connect_address: 10.0.0.1:5432
   data_dir: /var/lib/postgresql/tamada
-  pg_hba:
-    - local all all peer
-    - host all all 127.0.0.1/32 scram-sha-256      # the agent itself
-    - host replication replicator 10.0.0.0/24 scram-sha-256
-    - host all all 10.0.0.0/24 scram-sha-256
   authentication:
     superuser: {username: postgres, password: '#FIXME'}
     replication: {username: replicator, password: '#FIXME'}

@@ -106,15 +106,15 @@ data:
         failsafe_mode: true
         postgresql:
           use_pg_rewind: true
+          pg_hba:
+            - local all all peer
+            - host replication replicator all scram-sha-256
+            - host all all all scram-sha-256
       initdb: [{encoding: UTF8}]
     postgresql:
       listen: '*:5432'
       data_dir: /var/lib/postgresql/data/cluster
       pgpass: /tmp/pgpass
-      pg_hba:
-        - local all all peer
-        - host replication replicator all scram-sha-256
-        - host all all all scram-sha-256
       authentication:
         superuser: {username: postgres}
         replication: {username: replicator}

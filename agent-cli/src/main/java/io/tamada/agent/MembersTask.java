@@ -174,11 +174,11 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                                         "%s.yml: %s has all addresses, because a host may resolve its own name to 127.0.1.1; to listen on one, give the host's IP address"
                                                 .formatted(name, setting))));
         warnOfNetworks(hosts, MemberFiles.withMember(member, hosts));
-        MemberFiles.missingRules(member, hosts)
-                .forEach(rule ->
-                        warn(
-                                "add this to postgresql.pg_hba on the existing members, and reload them: "
-                                        + rule));
+        String advice =
+                MemberFiles.hasOwnRules(member)
+                        ? "add this to postgresql.pg_hba on the existing members, and reload them: "
+                        : "unless postgresql.pg_hba admits the new host already, add this to it with 'tamadactl edit-config': ";
+        MemberFiles.missingRules(member, hosts).forEach(rule -> warn(advice + rule));
     }
 
     /// Returns the member's CA files that are installed beside its configuration. Any other path
@@ -215,7 +215,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                 .filter(host -> host.hasUnknownNetwork(cluster))
                 .forEach(host ->
                         warn(
-                                "'%s' has only a loopback address here, so postgresql.pg_hba may lack its network; if other hosts connect, add it to every file, or give the IP address"
+                                "'%s' has only a loopback address here, so postgresql.pg_hba may lack its network; if other hosts connect, add it, or give the IP address"
                                         .formatted(host.address())));
     }
 

@@ -105,7 +105,13 @@ class GenerateMembersTest {
         ConfigDocument first = file("node1");
 
         assertThat(generate(0, ". --join node1.yml late=10.9.0.4"))
-                .contains("pg_hba", "10.9.0.0/24");
+                .contains("pg_hba", "edit-config", "10.9.0.0/24");
+        assertThat(generate(0, ". --join late.yml near=10.9.0.5 far=10.8.0.5"))
+                .contains("10.8.0.0/24")
+                .doesNotContain("10.9.0.0/24");
+        assertThat(first.at("bootstrap.dcs.postgresql.pg_hba")).isNotNull();
+        assertThat(first.at("postgresql.pg_hba")).isNull();
+        assertThat(file("late").at("postgresql.pg_hba")).isNull();
         assertThat(file("late").at("bootstrap")).isNull();
         assertThat(file("late").at("raft", "partner_addrs")).isEqualTo(List.of("10.1.0.1:2222"));
         assertThat(file("late").at("postgresql", "authentication"))
@@ -114,6 +120,20 @@ class GenerateMembersTest {
         assertThat(generate(1, ". new=10.1.0.2 node1=10.1.0.1")).contains("node1.yml exists");
         assertThat(file("node1")).isEqualTo(first);
         assertThat(folder.resolve("new.yml")).doesNotExist();
+    }
+
+    @Test
+    void aLaterMemberGetsTheAccessRulesOfAMemberThatHasItsOwn() throws Exception {
+        generate(0, ". --no-tls 10.1.0.1");
+        Path first = folder.resolve("node1.yml");
+        Files.writeString(
+                first,
+                Files.readString(first)
+                        .replace("\npostgresql:\n", "\npostgresql:\n  pg_hba: [local all all peer]\n"));
+
+        assertThat(generate(0, ". --join node1.yml late=10.9.0.4")).contains("reload them");
+        assertThat(String.valueOf(file("late").at("postgresql.pg_hba")))
+                .contains("local all all peer", "10.9.0.0/24");
     }
 
     @Test
@@ -176,7 +196,7 @@ class GenerateMembersTest {
         assertThat(folder.resolve("node2.yml")).content().contains(comments);
         assertThat(folder.resolve("late.yml"))
                 .content()
-                .contains("# the agent itself")
+                .contains("# needed if several versions are installed")
                 .doesNotContain("bootstrapped");
     }
 

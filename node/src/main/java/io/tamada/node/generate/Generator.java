@@ -46,13 +46,14 @@ public record Generator(
                                 "replication", user("replicator"),
                                 "rewind", user("rewind_user")),
                         "parameters",
-                        map("password_encryption", "scram-sha-256"),
-                        "pg_hba",
-                        List.of(
-                                "host all all all scram-sha-256",
-                                "host replication replicator all scram-sha-256")));
+                        map("password_encryption", "scram-sha-256")));
         root.put("tags", Template.tags());
-        return Template.withStore(ConfigDocument.of(root).patched(given), providers);
+        List<String> rules =
+                List.of(
+                        "host all all all scram-sha-256",
+                        "host replication replicator all scram-sha-256");
+        return Template.withStore(
+                ConfigDocument.of(root).with(MemberFiles.RULES, rules).patched(given), providers);
     }
 
     private static Map<String, @Nullable Object> user(String name) {

@@ -1,5 +1,6 @@
 package io.tamada.node.generate;
 
+import java.util.ArrayList;
 import io.tamada.configuration.HostPort;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.pg.hba.HbaRules;
@@ -17,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Derives the configurations of members from a sample, or from another member's.
 public final class MemberFiles {
+    /// The access rules of a new cluster. They are part of the dynamic configuration, so that one
+    /// edit changes them on all members.
+    static final String RULES = "bootstrap.dcs.postgresql.pg_hba";
+
+    private static final String LOCAL_RULES = "postgresql.pg_hba";
     private static final String SAMPLE_NETWORK = "10.0.0.0/24";
 
     /// The listen addresses that are the same on every host.
@@ -32,14 +38,14 @@ public final class MemberFiles {
             ConfigDocument sample, String dcs, List<Host> hosts) {
         List<String> networks = hosts.stream().map(host -> host.network(hosts)).distinct().toList();
         List<String> rules =
-                texts(sample.at("postgresql", "pg_hba")).stream()
+                texts(sample.at(RULES)).stream()
                         .flatMap(rule ->
                                 networks.stream()
                                         .map(network -> rule.replace(SAMPLE_NETWORK, network)))
                         .distinct()
                         .toList();
         return derived(
-                with(withPasswords(sample), "postgresql", "pg_hba", rules), dcs, List.of(), hosts);
+                withPasswords(sample).with(RULES, rules), dcs, List.of(), hosts);
     }
 
     /// Returns the files of members that join the cluster of this one. They have no `bootstrap`
@@ -60,17 +66,10 @@ public final class MemberFiles {
         Map<String, @Nullable Object> root = new LinkedHashMap<>(member.root());
         root.keySet().removeAll(List.of("bootstrap", "tags"));
         ConfigDocument template = ConfigDocument.of(root);
-        List<String> missing = missingRules(member, hosts);
-        if (!missing.isEmpty()) {
-            template =
-                    with(
-                            template,
-                            "postgresql",
-                            "pg_hba",
-                            Stream.concat(
-                                            texts(member.at("postgresql", "pg_hba")).stream(),
-                                            missing.stream())
-                                    .toList());
+        if (hasOwnRules(member)) {
+            List<String> rules = new ArrayList<>(texts(member.at(LOCAL_RULES)));
+            rules.addAll(missingRules(member, hosts));
+            template = template.with(LOCAL_RULES, rules);
         }
         return derived(
                 template,
@@ -81,23 +80,36 @@ public final class MemberFiles {
                 hosts);
     }
 
-    /// Returns the `pg_hba` entries that this member lacks for these hosts.
+    /// Whether a member's file has `pg_hba` entries, which override the dynamic configuration.
+    public static boolean hasOwnRules(ConfigDocument member) {
+        return !texts(member.at(LOCAL_RULES)).isEmpty();
+    }
+
+    /// Returns the `pg_hba` entries that these hosts need, and that this member's file does not
+    /// show. If it shows none, the member's own network is taken to be admitted.
     public static List<String> missingRules(ConfigDocument member, List<Host> hosts) {
-        List<String> present = texts(member.at("postgresql", "pg_hba"));
+        List<String> present = texts(member.at(hasOwnRules(member) ? LOCAL_RULES : RULES));
         Set<String> missing = new LinkedHashSet<>();
         List<Host> all = withMember(member, hosts);
-        String type =
-                present.stream().anyMatch(rule -> rule.startsWith("hostssl")) ? "hostssl" : "host";
+        boolean tls =
+                present.isEmpty()
+                        ? member.at("postgresql.parameters.ssl_cert_file") != null
+                        : present.stream().anyMatch(rule -> rule.startsWith("hostssl"));
+        String type = tls ? "hostssl" : "host";
         for (String role : List.of("replication", "rewind")) {
             String database = role.equals("rewind") ? "postgres" : role;
             for (Host host : hosts) {
-                if (!present.isEmpty()
-                        && member.at("postgresql", "authentication", role, "username")
+                if (member.at("postgresql", "authentication", role, "username")
                                 instanceof String user
-                        && HbaRules.of(present)
-                                .candidates(
-                                        database, user, host.seenBy(all).getHostAddress(), false)
-                                .isEmpty()) {
+                        && (present.isEmpty()
+                                ? !host.network(all).equals(all.getFirst().network(all))
+                                : HbaRules.of(present)
+                                        .candidates(
+                                                database,
+                                                user,
+                                                host.seenBy(all).getHostAddress(),
+                                                false)
+                                        .isEmpty())) {
                     missing.add(
                             "%s %s \"%s\" %s scram-sha-256"
                                     .formatted(type, database, user, host.network(all)));

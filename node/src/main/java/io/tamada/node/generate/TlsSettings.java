@@ -37,13 +37,13 @@ public final class TlsSettings {
             file = file.with(login + ".sslmode", "verify-ca").with(login + ".sslrootcert", CA);
         }
         List<String> rules =
-                MemberFiles.texts(sample.at("postgresql", "pg_hba")).stream()
+                MemberFiles.texts(sample.at(MemberFiles.RULES)).stream()
                         .map(TlsSettings::requiringTls)
                         .toList();
         return file.with("postgresql.parameters.ssl", "on")
                 .with("postgresql.parameters.ssl_cert_file", CERTIFICATE)
                 .with("postgresql.parameters.ssl_key_file", KEY)
-                .patched(ConfigDocument.of(Map.of("postgresql", Map.of("pg_hba", rules))));
+                .with(MemberFiles.RULES, rules);
     }
 
     /// A connection from the host itself crosses no network.

@@ -1,5 +1,6 @@
 package io.tamada.dist.cluster.setup;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -62,6 +63,17 @@ class GeneratedClusterTest {
         awaitHealthy();
         assertThat(first.tamada("doctor").both())
                 .doesNotContain(": tls: ", ": addresses: ", ": pg_hba: ");
+
+        String ban =
+                "postgresql.pg_hba=[local all all peer, host all all 127.0.0.9/32 reject, 'host all,replication all all scram-sha-256']";
+        assertThat(first.control("edit-config", "-s", ban, "--check").both())
+                .contains("node1, node2, node3: no objection");
+        assertThat(first.control("edit-config", "-s", ban, "--force").code()).isZero();
+        Eventually.await(
+                "one edit bans the host",
+                () ->
+                        String.valueOf(catchThrowable(() -> logInFromAnotherHost("verify-full")))
+                                .contains("rejects connection"));
     }
 
     private void awaitHealthy() {
