@@ -1,6 +1,5 @@
 package io.tamada.client;
 
-import io.tamada.dcs.config.ConfigPlan;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ClusterRoleChange;
 import io.tamada.client.internal.ConfigWait;
@@ -15,12 +14,12 @@ import io.tamada.client.internal.RollingRestart;
 import io.tamada.client.internal.StoreServerRemoval;
 import io.tamada.client.internal.config.ConfigEdit;
 import io.tamada.client.internal.upgrade.MajorUpgrade;
+import io.tamada.dcs.config.ConfigPlan;
 import io.tamada.dcs.health.internal.RestartOrder;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Versioned;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

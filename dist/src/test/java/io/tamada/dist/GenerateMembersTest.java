@@ -129,7 +129,9 @@ class GenerateMembersTest {
         Files.writeString(
                 first,
                 Files.readString(first)
-                        .replace("\npostgresql:\n", "\npostgresql:\n  pg_hba: [local all all peer]\n"));
+                        .replace(
+                                "\npostgresql:\n",
+                                "\npostgresql:\n  pg_hba: [local all all peer]\n"));
 
         assertThat(generate(0, ". --join node1.yml late=10.9.0.4")).contains("reload them");
         assertThat(String.valueOf(file("late").at("postgresql.pg_hba")))

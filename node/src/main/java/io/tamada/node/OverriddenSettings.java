@@ -50,13 +50,15 @@ final class OverriddenSettings {
     /// Each parameter is a setting of its own, and its name is case-insensitive.
     private static Map<String, String> settings(ConfigDocument section) {
         Map<String, String> settings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        section.root().forEach((key, value) -> {
-            if (key.startsWith("parameters") && value instanceof Map<?, ?> parameters) {
-                parameters.forEach((name, each) -> settings.put(key + "." + name, "" + each));
-            } else if (value != null) {
-                settings.put(key, value.toString());
-            }
-        });
+        section.root()
+                .forEach((key, value) -> {
+                    if (key.startsWith("parameters") && value instanceof Map<?, ?> parameters) {
+                        parameters.forEach(
+                                (name, each) -> settings.put(key + "." + name, "" + each));
+                    } else if (value != null) {
+                        settings.put(key, value.toString());
+                    }
+                });
         return settings;
     }
 }

@@ -6,16 +6,13 @@ import io.tamada.dcs.JsonException;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
@@ -110,5 +107,4 @@ public record MemberFacts(MemberStatus member, MemberReport report, @Nullable Du
         long[] parts = Arrays.stream(dotted.split("\\.", -1)).mapToLong(Long::parseLong).toArray();
         return parts[0] * 10_000 + (parts.length == 2 ? parts[1] : parts[1] * 100 + parts[2]);
     }
-
 }

@@ -1,14 +1,14 @@
 package io.tamada.ctl.command;
 
-import io.tamada.client.Reason;
-import io.tamada.client.OperationResult;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ConfigCheck;
 import io.tamada.client.ConfigTrial;
 import io.tamada.client.Operation;
+import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.client.Verdict;
 import io.tamada.configuration.ConfigDifference;
 import io.tamada.ctl.ConfigSource;

@@ -251,6 +251,8 @@ public final class ConfigPlan {
     /// Returns what a user accepts by confirming the edit.
     public Plan.Ready accepted() {
         return new Plan.Ready(
-                List.of(), List.of(), lines(Kind.MISPLACED, Kind.PROBLEM, Kind.NEEDS_CONFIRMATION, Kind.ADJUSTED));
+                List.of(),
+                List.of(),
+                lines(Kind.MISPLACED, Kind.PROBLEM, Kind.NEEDS_CONFIRMATION, Kind.ADJUSTED));
     }
 }

@@ -35,22 +35,24 @@ final class MisplacedParameters {
         Map<String, String> found = new LinkedHashMap<>();
         for (String level : List.of("", "postgresql", "parameters")) {
             ConfigDocument section = level.isEmpty() ? config : config.section(level);
-            section.root().forEach((key, value) -> {
-                String name = key.toLowerCase(Locale.ROOT);
-                if (NAMES.contains(name) && value != null && !(value instanceof Map)) {
-                    String home = RECOVERY.contains(name) ? "recovery_conf" : "parameters";
-                    found.put(
-                            level.isEmpty() ? key : level + "." + key,
-                            "postgresql." + home + "." + name);
-                }
-            });
+            section.root()
+                    .forEach((key, value) -> {
+                        String name = key.toLowerCase(Locale.ROOT);
+                        if (NAMES.contains(name) && value != null && !(value instanceof Map)) {
+                            String home = RECOVERY.contains(name) ? "recovery_conf" : "parameters";
+                            found.put(
+                                    level.isEmpty() ? key : level + "." + key,
+                                    "postgresql." + home + "." + name);
+                        }
+                    });
         }
         return found;
     }
 
     private static Set<String> names() {
         try (InputStream in = MisplacedParameters.class.getResourceAsStream("parameters.txt")) {
-            return Set.of(new String(Objects.requireNonNull(in).readAllBytes(), UTF_8).split("\\s+"));
+            return Set.of(
+                    new String(Objects.requireNonNull(in).readAllBytes(), UTF_8).split("\\s+"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,7 +1,5 @@
 package io.tamada.dcs.config;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.peer.ErrorCode;
@@ -11,6 +9,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// A member's response to `POST /config-check`.
 ///

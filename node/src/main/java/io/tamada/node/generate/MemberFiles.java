@@ -1,11 +1,11 @@
 package io.tamada.node.generate;
 
-import java.util.ArrayList;
 import io.tamada.configuration.HostPort;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.pg.hba.HbaRules;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -44,8 +44,7 @@ public final class MemberFiles {
                                         .map(network -> rule.replace(SAMPLE_NETWORK, network)))
                         .distinct()
                         .toList();
-        return derived(
-                withPasswords(sample).with(RULES, rules), dcs, List.of(), hosts);
+        return derived(withPasswords(sample).with(RULES, rules), dcs, List.of(), hosts);
     }
 
     /// Returns the files of members that join the cluster of this one. They have no `bootstrap`

@@ -2,7 +2,6 @@ package io.tamada.node.generate;
 
 import io.tamada.ha.model.ConfigDocument;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

@@ -6,6 +6,7 @@ import io.tamada.dcs.config.ConfigMerge;
 import io.tamada.dcs.config.ConfigPlan;
 import io.tamada.dcs.config.ConfigPlan.Kind;
 import io.tamada.dcs.config.ConfigPlan.Remark;
+import io.tamada.dcs.config.Refusals;
 import io.tamada.dcs.config.TrialResult;
 import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.dcs.plan.internal.Plan;
@@ -16,7 +17,6 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.dcs.config.Refusals;
 import io.tamada.rest.MemberRelay.Reply;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
@@ -42,7 +42,9 @@ record ConfigEditEndpoint(
                         ConfigEndpoint.DRY_RUN,
                         "If `true`, stores nothing and returns the review: the `current` configuration and its `revision`, the resulting `config`, whether that is `acceptable`, the `findings`, the `basis`, which stands for the findings with `needs_confirmation`, and the `conflicts`, which are the settings that somebody else has changed in another way. `config` has their values.")
                 .answers(200, "The review, or the new configuration.")
-                .answers(400, "A field is missing, a key appears twice, or the edit is not acceptable.")
+                .answers(
+                        400,
+                        "A field is missing, a key appears twice, or the edit is not acceptable.")
                 .answers(
                         409,
                         "The configuration is no longer at that revision, the edit has conflicts, or a finding needs confirmation that is not in the `basis`.")
@@ -106,7 +108,8 @@ record ConfigEditEndpoint(
                 return own;
             }
             Reply ownReply = new Reply.Answered(own.status(), "", own.bodyText());
-            TrialResult review = result(MemberStatus.builder(node.status().member().name()).build(), ownReply);
+            TrialResult review =
+                    result(MemberStatus.builder(node.status().member().name()).build(), ownReply);
             plan =
                     new ConfigPlan(
                             view,
@@ -169,15 +172,20 @@ record ConfigEditEndpoint(
         Map<Remark, List<String>> remarks = new LinkedHashMap<>(plan.remarks());
         remarks.keySet().removeIf(remark -> remark.kind() == Kind.NO_OBJECTION);
         if (plan.problems().isEmpty()) {
-            plan.restarts().forEach((member, restart) -> {
-                String text =
-                        "restart needed for %s, in this order: %s"
-                                .formatted(
-                                        String.join(", ", new TreeSet<>(restart.reasons().keySet())),
-                                        String.join(", ", ConfigReviewEndpoint.order(restart)));
-                remarks.computeIfAbsent(new Remark(Kind.WARNING, text), _ -> new ArrayList<>())
-                        .add(member);
-            });
+            plan.restarts()
+                    .forEach((member, restart) -> {
+                        String text =
+                                "restart needed for %s, in this order: %s"
+                                        .formatted(
+                                                String.join(
+                                                        ", ",
+                                                        new TreeSet<>(restart.reasons().keySet())),
+                                                String.join(
+                                                        ", ", ConfigReviewEndpoint.order(restart)));
+                        remarks.computeIfAbsent(
+                                        new Remark(Kind.WARNING, text), _ -> new ArrayList<>())
+                                .add(member);
+                    });
         }
         List<Map<String, Object>> findings = new ArrayList<>();
         remarks.forEach((remark, members) -> {

@@ -1,16 +1,16 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.plan.internal.Plan;
-import io.tamada.dcs.config.ConfigPlan;
 import io.tamada.dcs.Json;
+import io.tamada.dcs.config.ConfigPlan;
+import io.tamada.dcs.config.Refusals;
 import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
-import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.limits.EmptyConfig;
 import io.tamada.ha.limits.ReplicationChoice;
 import io.tamada.ha.limits.UnreadConfig;
@@ -19,8 +19,6 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.Versioned;
-import io.tamada.dcs.config.Refusals;
-import io.tamada.ha.upgrade.UpgradeCommands;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;

@@ -18,6 +18,7 @@ import io.tamada.configuration.JavaValues;
 import io.tamada.dcs.config.ConfigMerge;
 import io.tamada.dcs.config.ConfigPlan;
 import io.tamada.dcs.config.ConfigPlan.Kind;
+import io.tamada.dcs.config.Refusals;
 import io.tamada.dcs.config.TrialResult;
 import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.ha.dcs.DcsEntry;
@@ -27,7 +28,6 @@ import io.tamada.ha.limits.UnreadConfig;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
-import io.tamada.dcs.config.Refusals;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -116,16 +116,17 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
     /// Presents a plan in the types of the public API.
     public ConfigCheck check(ConfigPlan plan) {
         List<Verdict> findings = new ArrayList<>();
-        plan.remarks().forEach((remark, members) -> {
-            Verdict.Level level =
-                    switch (remark.kind()) {
-                        case MISPLACED, PROBLEM -> Verdict.Level.PROBLEM;
-                        case NEEDS_CONFIRMATION, ADJUSTED, WARNING -> Verdict.Level.WARNING;
-                        case NO_OBJECTION -> Verdict.Level.OK;
-                    };
-            String about = members.isEmpty() ? "configuration" : String.join(", ", members);
-            findings.add(new Verdict(level, about, remark.text(), ""));
-        });
+        plan.remarks()
+                .forEach((remark, members) -> {
+                    Verdict.Level level =
+                            switch (remark.kind()) {
+                                case MISPLACED, PROBLEM -> Verdict.Level.PROBLEM;
+                                case NEEDS_CONFIRMATION, ADJUSTED, WARNING -> Verdict.Level.WARNING;
+                                case NO_OBJECTION -> Verdict.Level.OK;
+                            };
+                    String about = members.isEmpty() ? "configuration" : String.join(", ", members);
+                    findings.add(new Verdict(level, about, remark.text(), ""));
+                });
         findings.sort(Comparator.comparing(Verdict::level).reversed());
         return new ConfigCheck(
                 ConfigDifference.between(plan.before(), plan.after()),

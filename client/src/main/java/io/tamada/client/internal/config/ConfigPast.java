@@ -165,12 +165,14 @@ public record ConfigPast(ClusterAccess access) {
         List<ConfigRevision> revisions = new ArrayList<>();
         if (answer instanceof List<?> list) {
             for (Object item : list) {
-                if (item instanceof Map<?, ?> entry && entry.get("changes") instanceof List<?> lines) {
+                if (item instanceof Map<?, ?> entry
+                        && entry.get("changes") instanceof List<?> lines) {
                     Timestamps.parse(String.valueOf(entry.get("time")))
                             .ifPresent(time ->
                                     revisions.add(
                                             new ConfigRevision(
-                                                    time, lines.stream().map(String::valueOf).toList())));
+                                                    time,
+                                                    lines.stream().map(String::valueOf).toList())));
                 }
             }
         }

@@ -1,8 +1,8 @@
 package io.tamada.client.internal.upgrade;
 
-import io.tamada.client.ConfigTrial;
 import io.tamada.client.Changed;
 import io.tamada.client.ClientException.InvalidRequest;
+import io.tamada.client.ConfigTrial;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.Reason;
@@ -23,7 +23,6 @@ import io.tamada.ha.limits.Sizes;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Versioned;
 import io.tamada.ha.upgrade.DataOffer;
 import io.tamada.ha.upgrade.UpgradeCodec;
 import io.tamada.ha.upgrade.UpgradeCommands;

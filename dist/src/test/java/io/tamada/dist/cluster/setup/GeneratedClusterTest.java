@@ -1,8 +1,8 @@
 package io.tamada.dist.cluster.setup;
 
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tamada.dcs.tls.PemTls;
 import io.tamada.dist.cluster.fixture.Clusters;
