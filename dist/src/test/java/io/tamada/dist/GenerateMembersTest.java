@@ -198,7 +198,7 @@ class GenerateMembersTest {
         assertThat(folder.resolve("node2.yml")).content().contains(comments);
         assertThat(folder.resolve("late.yml"))
                 .content()
-                .contains("# needed if several versions are installed")
+                .contains("# Written by tamada --generate-members")
                 .doesNotContain("bootstrapped");
     }
 
