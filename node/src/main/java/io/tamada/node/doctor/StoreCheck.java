@@ -57,6 +57,11 @@ final class StoreCheck implements Check {
                                                 "all members use the substituted value",
                                                 "correct it with tamadactl edit-config")));
                 found.addAll(ignoredKeys(view));
+                PartnerList.check(
+                                context.local().storePeers(),
+                                context.text(context.local().storeSection(), "self_addr"),
+                                probe.voters())
+                        .ifPresent(found::add);
             }
         }
         return found;

@@ -4,6 +4,7 @@ import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.ReadResult;
+import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.internal.Errors;
@@ -17,7 +18,8 @@ import java.util.List;
 /// @param latency the slower of the two reads after the first, which also connects; zero without a
 ///   response
 /// @param causes why a read has failed, if the backend can tell
-record StoreProbe(ReadResult result, Duration latency, List<Problem> causes) {
+/// @param voters the addresses of an embedded DCS's voters; empty if they are unknown
+record StoreProbe(ReadResult result, Duration latency, List<Problem> causes, List<String> voters) {
 
     private static final int READS = 2;
 
@@ -38,7 +40,8 @@ record StoreProbe(ReadResult result, Duration latency, List<Problem> causes) {
                                 context.time()))) {
             return timedReads(store, context, timings.retryTimeout());
         } catch (IllegalArgumentException e) {
-            return new StoreProbe(new ReadResult.Unknown(Errors.text(e)), Duration.ZERO, List.of());
+            return new StoreProbe(
+                    new ReadResult.Unknown(Errors.text(e)), Duration.ZERO, List.of(), List.of());
         }
     }
 
@@ -52,6 +55,18 @@ record StoreProbe(ReadResult result, Duration latency, List<Problem> causes) {
             result = store.read(Deadline.after(context.time(), timeout));
             longest = Math.max(longest, context.time().nanos() - before);
         }
-        return new StoreProbe(result, Duration.ofNanos(longest), store.problems());
+        List<String> voters =
+                result instanceof ReadResult.Seen
+                        ? voters(store, Deadline.after(context.time(), timeout))
+                        : List.of();
+        return new StoreProbe(result, Duration.ofNanos(longest), store.problems(), voters);
+    }
+
+    private static List<String> voters(DistributedConfigStore store, Deadline by)
+            throws InterruptedException {
+        StoreServers servers = store.servers().orElse(null);
+        return servers != null && servers.list(by) instanceof StoreServers.Listing.Seen(var all)
+                ? all.stream().map(StoreServers.Server::address).toList()
+                : List.of();
     }
 }
