@@ -3,9 +3,14 @@ package io.tamada.client;
 import io.tamada.client.internal.journal.ClusterJournal;
 import io.tamada.dcs.journal.JournalRecord;
 import io.tamada.dcs.journal.JournalSummary;
+import io.tamada.dcs.journal.LeaderChanges;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.TimelineHistory;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Why a member is the leader, or why there is none, from the members' decision journals. All lists
@@ -38,6 +43,21 @@ public final class Explanation {
     /// cause.
     public String reason() {
         return summary.reason();
+    }
+
+    /// Returns how each timeline came to end: `switchover`, `failover`, `handover` if the leader's
+    /// agent was shut down, `restart` if the same member was promoted again, `promotion` of a
+    /// standby cluster, or `unknown` if the journals do not show it.
+    public Map<TimelineHistory.Switch, String> kindsOfChanges() {
+        TimelineHistory history =
+                Objects.requireNonNullElse(journal.view().view().history(), TimelineHistory.EMPTY);
+        Map<TimelineHistory.Switch, String> kinds = new HashMap<>();
+        for (LeaderChanges.Change change : LeaderChanges.of(history, journal.records())) {
+            if (change.timelineSwitch() != null) {
+                kinds.put(change.timelineSwitch(), change.summary().kind().code());
+            }
+        }
+        return Map.copyOf(kinds);
     }
 
     /// Returns the decisions that led to this state.

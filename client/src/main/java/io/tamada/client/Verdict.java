@@ -10,6 +10,8 @@ public record Verdict(Level level, String about, String says, String advice) {
     /// The severity, in ascending order.
     public enum Level {
         OK,
+        /// Worth knowing, but nobody needs to act.
+        NOTE,
         /// The cluster works, but with reduced safety or function.
         WARNING,
         /// Something does not work, or will fail when it is needed.
@@ -28,8 +30,9 @@ public record Verdict(Level level, String about, String says, String advice) {
         return new Verdict(Level.PROBLEM, about, says, advice);
     }
 
+    /// Whether nobody needs to act, which is also true of a note.
     public boolean isOk() {
-        return level == Level.OK;
+        return level == Level.OK || level == Level.NOTE;
     }
 
     public boolean isProblem() {

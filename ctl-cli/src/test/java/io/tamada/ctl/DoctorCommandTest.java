@@ -88,8 +88,7 @@ class DoctorCommandTest {
                 "members/pg1",
                 "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\",\"xlog_location\":50331744,\"timeline\":1}");
         assertThat(bench.reporting().run("doctor").out())
-                .contains(
-                        "replication is broken", "no member can take over", "pg1 receives no WAL");
+                .contains("no WAL arrives", "no member can take over", "pg1 receives no WAL");
         bench.key(
                 "members/pg0",
                 """
@@ -107,23 +106,36 @@ class DoctorCommandTest {
         assertThat(bench.run("doctor").out())
                 .contains(
                         "no member can take over",
-                        "A failover would fail: pg1 is not a synchronous standby")
-                .doesNotContain("1 can take over");
+                        "A failover would fail: pg1 is not a synchronous standby");
         bench.key("sync", "{\"leader\":\"pg0\",\"sync_standby\":\"pg1\"}");
         assertThat(bench.run("doctor").out())
                 .contains(
-                        "1 can take over",
                         "A failover would promote pg1; whether it would keep all commits is unknown");
     }
 
     @Test
-    void aLeaderThatDoesNotRespondIsAnOutage() {
+    void aLeaderThatDoesNotRespondIsUnknown() {
         bench.api("pg0").answer("GET /health", 502, "Bad Gateway");
         Bench.Ran ran = bench.run("doctor");
         assertThat(ran.out())
-                .contains("problem  health: unavailable, 1 of 2 members healthy")
-                .doesNotContain("pg0 is the leader");
-        assertThat(ran.code()).isEqualTo(1);
+                .contains("warning  health: unknown. pg0 does not respond to this host")
+                .doesNotContain("pg0 is the leader", "tamadactl failover");
+        assertThat(ran.code()).isEqualTo(3);
+    }
+
+    @Test
+    void aClusterWithoutAnArchiveGetsANote() {
+        bench.api("pg0")
+                .answer(
+                        "GET /health",
+                        200,
+                        """
+                        {"state":"running","role":"primary","xlog":{"location":50331744},
+                         "tamada":{"observed":{"archives":false}}}
+                        """);
+        Bench.Ran ran = bench.run("doctor");
+        assertThat(ran.out()).contains("note     cluster: there is no WAL archive");
+        assertThat(ran.code()).isZero();
     }
 
     @Test
@@ -152,7 +164,7 @@ class DoctorCommandTest {
     void aReadOnlyDatabaseIsAWarning() {
         bench.api("pg0")
                 .answer(
-                        "GET /patroni",
+                        "GET /health",
                         200,
                         """
                         {"state":"running","role":"primary","xlog":{"location":50331744},

@@ -102,13 +102,15 @@ class ListCommandTest {
     }
 
     @Test
-    void aLostMemberIsMissingInTheFooterButHasNoRow() {
+    void aMissingMemberHasARowExceptInTheFormatsForPrograms() {
         bench.pair()
                 .reporting()
                 .key("status", "{\"optime\":50331744,\"retain_slots\":[\"pg0\",\"pg1\",\"pg2\"]}");
         assertThat(bench.run("list").out())
                 .contains(" Health: degraded, 2 of 3 members healthy.", " ALARM, pg2: is missing")
-                .doesNotContain("| pg2");
+                .containsPattern("\\| pg2 .*\\| missing");
+        assertThat(bench.run("list -f json").out() + bench.run("list -f tsv").out())
+                .doesNotContain("pg2");
     }
 
     @Test
@@ -241,7 +243,7 @@ class ListCommandTest {
                                 + fields
                                 + "}");
 
-        assertThat(bench.run("topology").out()).containsPattern("\\| pg0 .* Promoted +\\| running");
+        assertThat(bench.run("topology").out()).containsPattern("\\| pg0 .* Promoted ");
         assertThat(bench.run("dsn --role leader").out()).isEqualTo("host=127.0.0.1 port=1\n");
         assertThat(bench.run("dsn --role primary").code()).isEqualTo(1);
         assertThat(bench.run("dsn --role standby-leader").code()).isEqualTo(1);

@@ -179,8 +179,21 @@ class WhyCommandTest {
         assertThat(bench.run("why").out().lines().limit(3))
                 .containsExactly(
                         "Leader: pg2 since 2026-12-26 06:11:59 (requested switchover or failover)",
-                        "Health: degraded, 1 of 3 members healthy",
-                        "ALARM, pg0: replication is broken: no WAL arrives; tamadactl why batman --member pg0");
+                        "Health: degraded, 1 of 3 members healthy. A failover may fail: pg0 receives no WAL; pg1 is unreachable: pg1 has not published a REST API address",
+                        "ALARM, pg0: no WAL arrives; tamadactl why batman --member pg0");
+    }
+
+    @Test
+    void theHistorySaysWhetherAChangeWasASwitchover() {
+        for (String name : List.of("pg0", "pg1", "pg2")) {
+            String key = "members/" + name;
+            bench.key(key, bench.valueOf(key).replaceFirst("\\{", "{\"software\":\"tamada\","));
+        }
+        bench.key(
+                "history",
+                "[[1,83886240,\"no recovery target specified\",\"2026-12-26T06:12:00+00:00\",\"pg2\"]]");
+        assertThat(bench.run("history").out()).containsPattern("\\| switchover .*\\| pg2");
+        assertThat(bench.run("history -f json").out()).contains("no recovery target specified");
     }
 
     @Test

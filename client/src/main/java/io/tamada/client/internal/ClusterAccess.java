@@ -93,10 +93,12 @@ public record ClusterAccess(
 
     /// Asks the members of a group that was just read, and judges it.
     public ClusterHealth health(GroupView group) {
-        return ClusterHealth.of(
-                HealthFacts.collect(
-                        dcs.name(), group.view(), group.settings(), group.fromDcs(), this::reports),
-                group.fromDcs() ? dcs.voters() : null);
+        return ClusterHealth.of(healthFacts(group), group.fromDcs() ? dcs.voters() : null);
+    }
+
+    HealthFacts healthFacts(GroupView group) {
+        return HealthFacts.collect(
+                dcs.name(), group.view(), group.settings(), group.fromDcs(), this::reports);
     }
 
     private List<MemberReport> reports(List<MemberStatus> members, String path) {

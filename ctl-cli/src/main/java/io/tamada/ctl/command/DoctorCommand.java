@@ -6,11 +6,12 @@ import io.tamada.client.Diagnosis;
 import io.tamada.client.Outcome;
 import io.tamada.client.Verdict;
 import io.tamada.ctl.Ctl;
-import io.tamada.ctl.output.Footer;
 import io.tamada.ctl.output.VerdictText;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.dcs.health.ClusterHealth;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,8 +60,8 @@ final class DoctorCommand extends CtlCommand {
             checks.addAll(diagnosis.checks());
             totals.add(overall(seen, diagnosis.health()));
         }
-        checks.forEach(v -> worst = v.level().compareTo(worst) > 0 ? v.level() : worst);
         List<Verdict> found = Stream.concat(checks.stream(), totals.stream()).toList();
+        worst = found.stream().map(Verdict::level).max(Comparator.naturalOrder()).orElse(worst);
         console()
                 .print(
                         json
@@ -69,20 +70,28 @@ final class DoctorCommand extends CtlCommand {
         return Outcome.DONE;
     }
 
-    private static Verdict overall(ClusterSnapshot seen, ClusterHealth health) {
+    private Verdict overall(ClusterSnapshot seen, ClusterHealth health) {
         Verdict.Level level =
                 switch (health.state()) {
                     case HEALTHY -> Verdict.Level.OK;
-                    case DEGRADED -> Verdict.Level.WARNING;
+                    case DEGRADED, UNKNOWN -> Verdict.Level.WARNING;
                     case UNAVAILABLE -> Verdict.Level.PROBLEM;
                 };
         String about = seen.group() == null ? "health" : "health of group " + seen.group();
-        return new Verdict(level, about, Footer.verdict(health), "");
+        ZonedDateTime now = ctl.host().time().wall().atZone(ctl.host().zone());
+        String says =
+                health.describe(now).stream()
+                        .reduce((a, b) -> a + (a.endsWith(".") ? " " : ". ") + b)
+                        .orElseThrow();
+        return new Verdict(level, about, says, "");
     }
 
-    private static String total(List<Verdict> checks) {
+    private String total(List<Verdict> checks) {
         long problems = checks.stream().filter(Verdict::isProblem).count();
         long warnings = checks.stream().filter(v -> !v.isOk()).count() - problems;
+        if (problems + warnings == 0 && worst.compareTo(Verdict.Level.NOTE) > 0) {
+            return "No action is needed, but the cluster is not healthy yet\n";
+        }
         return problems + warnings == 0
                 ? "All checks passed\n"
                 : "Problems: %d, warnings: %d%n".formatted(problems, warnings);
@@ -91,7 +100,7 @@ final class DoctorCommand extends CtlCommand {
     @Override
     protected int code(Outcome outcome) {
         return switch (worst) {
-            case OK -> 0;
+            case OK, NOTE -> 0;
             case WARNING -> WARNINGS;
             case PROBLEM -> PROBLEMS;
         };

@@ -1,11 +1,15 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClientException;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.Table;
 import io.tamada.ha.model.TimelineHistory;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -15,10 +19,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description =
-                "Shows the failover and switchover history: where each timeline ended, and the new leader.",
+                "Shows the failover and switchover history: where and why each timeline ended, and the new leader.",
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl history batman", "  tamadactl history batman -f json"})
 final class HistoryCommand extends CtlCommand {
+
+    private static final String NO_TARGET = "no recovery target specified";
 
     private static final List<Table.Column> COLUMNS =
             List.of(
@@ -50,10 +56,45 @@ final class HistoryCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        TimelineHistory history = ctl.openGroup(cluster, group).snapshot().view().history();
-        List<TimelineHistory.Switch> switches = history == null ? List.of() : history.switches();
-        console().print(format.render(table(switches), "", false, ctl.width()));
+        ClusterClient target = ctl.openGroup(cluster, group);
+        ClusterSnapshot seen = target.snapshot();
+        List<TimelineHistory.Switch> switches =
+                Objects.requireNonNullElse(seen.view().history(), TimelineHistory.EMPTY).switches();
+        Table table = table(switches);
+        if (format.isPretty() && !ctl.asPatronictl() && !switches.isEmpty()) {
+            table = withKinds(switches, kinds(target, seen));
+        }
+        console().print(format.render(table, "", false, ctl.width()));
         return Outcome.DONE;
+    }
+
+    /// The history needs only the DCS, so invalid `ctl` settings must not fail the command.
+    private static Map<TimelineHistory.Switch, String> kinds(
+            ClusterClient target, ClusterSnapshot seen) {
+        try {
+            // Patroni has no journal.
+            return target.explain(
+                            seen,
+                            seen.members().stream().filter(m -> m.software() != null).toList())
+                    .kindsOfChanges();
+        } catch (ClientException.InvalidConfiguration _) {
+            return Map.of();
+        }
+    }
+
+    /// PostgreSQL's reason is the same for every promotion, so the kind of change takes its place.
+    private static Table withKinds(
+            List<TimelineHistory.Switch> switches, Map<TimelineHistory.Switch, String> kinds) {
+        return table(
+                switches.stream()
+                        .map(s -> {
+                            String kind = kinds.getOrDefault(s, "unknown");
+                            String reason =
+                                    s.reason().equals(NO_TARGET) ? kind : kind + ", " + s.reason();
+                            return new TimelineHistory.Switch(
+                                    s.parent(), s.at(), reason, s.time(), s.newLeader());
+                        })
+                        .toList());
     }
 
     static Table table(List<TimelineHistory.Switch> switches) {

@@ -9,7 +9,6 @@ import io.tamada.ctl.output.Footer;
 import io.tamada.ctl.output.MemberTable;
 import io.tamada.ctl.output.OutputFormat;
 import io.tamada.ctl.output.Table;
-import io.tamada.ha.model.internal.Errors;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -86,8 +85,8 @@ final class ListCommand extends CtlCommand {
                 : format.render(rows, header, true, width);
     }
 
-    /// Reads and prints each cluster once. The table does not wait for the members, which the
-    /// footer asks.
+    /// Reads and prints each cluster once. The table of `patronictl` shows only the DCS, and does
+    /// not wait for the members.
     static void show(
             Ctl ctl,
             List<String> clusters,
@@ -113,24 +112,34 @@ final class ListCommand extends CtlCommand {
                     ctl.remark(text.apply(table));
                     Ctl.requireDcs(groups);
                 }
-                ctl.console().print(text.apply(table));
+                boolean judged = footer && !ctl.asPatronictl();
+                MemberTable shown = judged ? withHealth(ctl, cluster, table) : table;
+                ctl.console().print(text.apply(shown));
                 if (footer) {
-                    ctl.showFooter(table, () -> footer(ctl, cluster, table));
+                    ctl.showFooter(
+                            table,
+                            () -> footer(ctl, judged ? shown : withHealth(ctl, cluster, table)));
                 }
                 Ctl.requireDcs(groups);
             }
         }
     }
 
+    private static String footer(Ctl ctl, MemberTable table) {
+        return table.health().isEmpty()
+                ? table.footer()
+                : Footer.withHealth(table, ctl.host().time().wall());
+    }
+
     /// The table needs only the DCS, so invalid `ctl` settings must not fail the command.
-    private static String footer(Ctl ctl, ClusterClient cluster, MemberTable table) {
+    private static MemberTable withHealth(Ctl ctl, ClusterClient cluster, MemberTable table) {
         try {
-            return Footer.withHealth(table, cluster);
+            return table.withHealth(cluster);
         } catch (ClientException.InvalidConfiguration e) {
             ctl.console()
                     .printError(
-                            "Warning: cannot ask the members for their health: " + Errors.text(e));
-            return table.footer();
+                            "Warning: cannot ask the members for their health: " + e.getMessage());
+            return table;
         }
     }
 }

@@ -122,7 +122,7 @@ final class WhyCommand extends CtlCommand {
                                 view,
                                 target.explain(view, chosen),
                                 target.health(view),
-                                ctl.host().zone()));
+                                ctl.host().time().wall().atZone(ctl.host().zone())));
             }
         }
         if (texts.isEmpty()) {
@@ -139,9 +139,7 @@ final class WhyCommand extends CtlCommand {
 
     private void summarize(WhyText text) {
         List<String> lines =
-                member == null
-                        ? text.cluster(ctl.host().time().wall())
-                        : text.member(text.journal().members().getFirst());
+                member == null ? text.cluster() : text.member(text.journal().members().getFirst());
         lines.forEach(console()::line);
     }
 

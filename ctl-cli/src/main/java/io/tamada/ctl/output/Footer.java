@@ -1,14 +1,13 @@
 package io.tamada.ctl.output;
 
-import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.dcs.health.ClusterHealth;
-import io.tamada.dcs.health.internal.HealthReasons;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
-import io.tamada.ha.model.internal.Sites;
+import java.time.Instant;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -32,40 +31,48 @@ public final class Footer {
         return of(table, view -> afterProgress(view, codedAlarms(view.members())));
     }
 
-    /// The footer with the verdict of each group that exists, which asks its members.
-    public static String withHealth(MemberTable table, ClusterClient cluster) {
+    /// The footer with the verdict of each group that the table has one for.
+    public static String withHealth(MemberTable table, Instant now) {
         return of(
                 table,
-                view ->
-                        afterProgress(
-                                view, view.exists() ? health(cluster.health(view)) : List.of()));
+                view -> {
+                    ClusterHealth health = table.health().get(view);
+                    return afterProgress(
+                            view,
+                            health == null ? List.of() : health(health, now.atZone(table.zone())));
+                });
     }
 
-    /// The state and the failover outlook, on one line.
-    public static String verdict(ClusterHealth health) {
-        return health.summary() + ". " + health.failover().sentence();
+    /// The lines that `list` and `why` share.
+    static List<String> verdict(ClusterHealth health, ZonedDateTime now) {
+        List<String> lines = new ArrayList<>(health.describe(now));
+        lines.set(0, "Health: " + lines.getFirst());
+        return lines;
     }
 
-    /// A pause has Patroni's line.
-    private static List<String> health(ClusterHealth health) {
-        List<String> lines = new ArrayList<>(List.of("Health: " + verdict(health)));
+    /// Whether a reason needs a line. A pause has Patroni's, and an activity explains its notes.
+    static boolean isShown(ClusterHealth health, ClusterHealth.Reason reason) {
+        return !reason.alarm().code().equals("cluster_paused")
+                && !(reason.isNote() && health.activity() != null);
+    }
+
+    private static List<String> health(ClusterHealth health, ZonedDateTime now) {
+        List<String> lines = verdict(health, now);
         health.causes()
                 .forEach((cause, consequences) -> {
-                    if (!cause.alarm().is(HealthReasons.PAUSED)) {
+                    if (isShown(health, cause)) {
                         lines.add(line(cause) + codes(List.of(cause.alarm())));
-                        consequences.forEach(reason -> lines.add(consequence(reason)));
+                        consequences.forEach(reason -> lines.add(consequence(cause, reason)));
                     }
                 });
         return lines;
     }
 
     /// The remedy is that of the cause, unless a member knows a way around it.
-    private static String consequence(ClusterHealth.Reason reason) {
-        return "  - "
-                + reason.about()
-                + ": "
-                + (reason.raised() ? reason.alarm().text() : reason.alarm().message())
-                + codes(List.of(reason.alarm()));
+    private static String consequence(ClusterHealth.Reason cause, ClusterHealth.Reason reason) {
+        Alarm alarm = reason.alarm();
+        String text = alarm.code().equals(cause.alarm().code()) ? alarm.message() : alarm.text();
+        return "  - " + reason.about() + ": " + text + codes(List.of(alarm));
     }
 
     /// The troubleshooting guide is indexed by these. They come last, so that a script still finds
@@ -78,7 +85,10 @@ public final class Footer {
     }
 
     static String line(ClusterHealth.Reason reason) {
-        return "ALARM, " + reason.about() + ": " + reason.alarm().text();
+        return (reason.isNote() ? "Note, " : "ALARM, ")
+                + reason.about()
+                + ": "
+                + reason.alarm().text();
     }
 
     /// @param last gives the last lines of a group
@@ -107,7 +117,7 @@ public final class Footer {
             lines.add("Switchover scheduled at: " + at.text());
             lines.add(aligned("from:") + " " + from);
             if (to != null) {
-                String site = Sites.named(to.value());
+                String site = asked.value().site();
                 lines.add(aligned("to:") + " " + (site == null ? to : "site " + site));
             }
         }

@@ -3,14 +3,17 @@ package io.tamada.ctl.output;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.ServerAddress;
-import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +24,14 @@ import org.jspecify.annotations.Nullable;
 /// @param groups one for each Citus group; a single one without Citus
 /// @param citus whether the configuration has a Citus section
 /// @param group the requested group; null for all
+/// @param health the verdict on each group; empty if the table shows only the DCS
 public record MemberTable(
         String cluster,
         List<ClusterSnapshot> groups,
         boolean citus,
         @Nullable Integer group,
-        ZoneId zone) {
+        ZoneId zone,
+        Map<ClusterSnapshot, ClusterHealth> health) {
 
     private static final long MEGABYTE = 1 << 20;
     private static final int REASON_SHOWN_MAX = 50;
@@ -67,6 +72,10 @@ public record MemberTable(
                 if (site == null || site.equals(placed.member().site())) {
                     rows.add(row(view, placed, ports, pretty, topology));
                 }
+            }
+            ClusterHealth verdict = health.get(view);
+            if (verdict != null && site == null) {
+                verdict.missing().forEach(name -> rows.add(missingRow(view, name, columns.size())));
             }
         }
         Table full = new Table(columns, rows);
@@ -118,7 +127,7 @@ public record MemberTable(
                 placed.shownName(),
                 host,
                 title(view.role(m)),
-                view.state(m),
+                isUnanswering(view, m) ? "unknown" : view.state(m),
                 m.timeline() == null ? "" : m.timeline().value(),
                 at.received,
                 at.receiveLag,
@@ -128,6 +137,33 @@ public record MemberTable(
                 reasons(m, pretty),
                 scheduledRestart(m),
                 flowTags && !tags.equals("") ? YamlText.flow(tags) : tags);
+    }
+
+    private List<Object> missingRow(ClusterSnapshot view, String name, int columns) {
+        List<Object> row =
+                new ArrayList<>(
+                        List.of(
+                                cluster,
+                                view.group() == null ? "" : view.group(),
+                                "",
+                                name,
+                                "",
+                                "",
+                                "missing"));
+        row.addAll(Collections.nCopies(columns - row.size(), ""));
+        return row;
+    }
+
+    /// The key of a leader outlives its host, so it does not show that the leader runs.
+    private boolean isUnanswering(ClusterSnapshot view, MemberStatus member) {
+        ClusterHealth verdict = health.get(view);
+        return verdict != null
+                && view.isLeader(member)
+                && member.isRunning()
+                && verdict.reasons().stream()
+                        .anyMatch(r ->
+                                member.name().value().equals(r.member())
+                                        && r.alarm().code().equals("member_unreachable"));
     }
 
     private boolean portsAreNeeded() {
@@ -169,7 +205,7 @@ public record MemberTable(
             return "";
         }
         String version = restart.filter().belowVersion();
-        String at = Timestamps.iso(restart.at().atZone(zone).toOffsetDateTime());
+        String at = TimeText.iso(restart.at(), zone);
         return version == null ? at : at + " if version < " + version;
     }
 
@@ -237,7 +273,17 @@ public record MemberTable(
     }
 
     public static MemberTable of(ClusterClient cluster, List<ClusterSnapshot> groups, ZoneId zone) {
-        return new MemberTable(cluster.scope(), groups, cluster.isCitus(), cluster.group(), zone);
+        return new MemberTable(
+                cluster.scope(), groups, cluster.isCitus(), cluster.group(), zone, Map.of());
+    }
+
+    /// Asks the members of each group that exists, and returns this table with the verdicts.
+    public MemberTable withHealth(ClusterClient client) {
+        Map<ClusterSnapshot, ClusterHealth> verdicts = new HashMap<>();
+        groups.stream()
+                .filter(ClusterSnapshot::exists)
+                .forEach(view -> verdicts.put(view, client.health(view)));
+        return new MemberTable(cluster, groups, citus, group, zone, verdicts);
     }
 
     /// Lines below the table: maintenance mode and a scheduled switchover.

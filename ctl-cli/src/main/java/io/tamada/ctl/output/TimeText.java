@@ -33,6 +33,11 @@ public final class TimeText {
         return format("uuuu-MM-dd HH:mm:ss.SSSSS", timestamp.atZone(zone).toOffsetDateTime());
     }
 
+    /// `2050-01-01T12:00:00+02:00`, in the operator's zone.
+    static String iso(Instant timestamp, ZoneId zone) {
+        return Timestamps.iso(timestamp.atZone(zone).toOffsetDateTime());
+    }
+
     /// The time one hour from now, as an example for a prompt.
     public static String example(Instant now, ZoneId zone) {
         return format(

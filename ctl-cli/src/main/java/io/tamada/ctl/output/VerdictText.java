@@ -21,6 +21,7 @@ public final class VerdictText {
             out.append(
                             switch (each.level()) {
                                 case OK -> colors.green(word);
+                                case NOTE -> word;
                                 case WARNING -> colors.yellow(word);
                                 case PROBLEM -> colors.red(word);
                             })

@@ -4,12 +4,10 @@ import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Explanation;
 import io.tamada.client.RecordedStep;
 import io.tamada.dcs.health.ClusterHealth;
-import io.tamada.dcs.health.internal.HealthReasons;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -21,7 +19,7 @@ import java.util.function.Predicate;
 
 /// The one-screen output of `why`.
 public record WhyText(
-        ClusterSnapshot view, Explanation journal, ClusterHealth health, ZoneId zone) {
+        ClusterSnapshot view, Explanation journal, ClusterHealth health, ZonedDateTime now) {
 
     /// These limits keep the output within 24 lines for three members.
     private static final int REASONS_MAX = 2;
@@ -40,7 +38,9 @@ public record WhyText(
 
         MemberName leader = view.leaderName();
         String since =
-                journal.leaderSince().map(at -> " since " + TimeText.seconds(at, zone)).orElse("");
+                journal.leaderSince()
+                        .map(at -> " since " + TimeText.seconds(at, now.getZone()))
+                        .orElse("");
         String reason = journal.reason().isEmpty() ? "" : " (" + journal.reason() + ")";
         List<String> lines = new ArrayList<>();
         lines.add((leader == null ? "No leader" : "Leader: " + leader) + since + reason);
@@ -49,13 +49,13 @@ public record WhyText(
             lines.add(
                     "Abandoned switchover or failover at %s: %s"
                             .formatted(
-                                    TimeText.seconds(abandoned.at(), zone),
+                                    TimeText.seconds(abandoned.at(), now.getZone()),
                                     firstLine(abandoned.decision())));
         }
-        lines.add(
-                "Health: "
-                        + health.summary()
-                        + (view.settings().paused() ? ". Maintenance mode: on" : ""));
+        lines.addAll(Footer.verdict(health, now));
+        if (view.settings().paused()) {
+            lines.add("Maintenance mode: on");
+        }
         lines.addAll(reasons(_ -> true).stream().limit(ALARMS_MAX).toList());
 
         return lines;
@@ -63,7 +63,7 @@ public record WhyText(
 
     /// The answer, the decisions that led to it, the latest decision of each member, and the recent
     /// actions.
-    public List<String> cluster(Instant now) {
+    public List<String> cluster() {
         List<String> lines = answer();
         section(lines, "Key decisions:", journal.keyDecisions(), REASONS_MAX);
         List<RecordedStep> latest =
@@ -74,7 +74,7 @@ public record WhyText(
                 "Latest decision of each member:",
                 latest,
                 view.leaderName() == null ? REASONS_MAX : 0);
-        actions(lines, journal.actions(now.minus(RECENT)));
+        actions(lines, journal.actions(now.toInstant().minus(RECENT)));
         return lines;
     }
 
@@ -97,7 +97,10 @@ public record WhyText(
     public List<String> member(MemberStatus member) {
         List<String> lines = reasons(reason -> member.name().value().equals(reason.member()));
         if (lines.isEmpty()) {
-            lines.add(member.name() + " is healthy");
+            lines.addAll(
+                    health.isHealthy(member.name().value())
+                            ? List.of(member.name() + " is healthy")
+                            : Footer.verdict(health, now));
         }
         section(
                 lines,
@@ -111,14 +114,14 @@ public record WhyText(
     private List<String> reasons(Predicate<ClusterHealth.Reason> wanted) {
         Map<String, String> first = new LinkedHashMap<>();
         Set<ClusterHealth.Reason> causes = health.causes().keySet();
-        // What a member raises itself says most.
+        // Prefer the member's own alarm: it is more specific than what others observe.
         for (ClusterHealth.Reason reason :
                 health.reasons().stream()
                         .sorted(
                                 Comparator.comparing((ClusterHealth.Reason r) -> !r.raised())
                                         .thenComparing(r -> !causes.contains(r)))
                         .toList()) {
-            if (wanted.test(reason) && !reason.alarm().is(HealthReasons.PAUSED)) {
+            if (wanted.test(reason) && Footer.isShown(health, reason)) {
                 first.putIfAbsent(reason.about(), Footer.line(reason));
             }
         }
@@ -134,7 +137,7 @@ public record WhyText(
             lines.add(
                     "  %s  %s: [%s] %s"
                             .formatted(
-                                    TimeText.seconds(each.at(), zone),
+                                    TimeText.seconds(each.at(), now.getZone()),
                                     each.member(),
                                     each.rule(),
                                     firstLine(each.decision())));

@@ -4,10 +4,12 @@ import io.tamada.dcs.health.ClusterHealth.Reason;
 import io.tamada.dcs.health.internal.HealthReasons;
 import io.tamada.dcs.health.internal.RehearsedRoutes;
 import io.tamada.ha.model.AlarmCode;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the reason that another one follows from. It reads only codes and member names.
 final class Causes {
@@ -71,18 +73,32 @@ final class Causes {
                     HealthReasons.FEW_SYNC_STANDBYS,
                     HealthReasons.NO_FAILOVER);
 
+    private static final List<AlarmCode> OF_RESERVES =
+            List.of(HealthReasons.FEW_SYNC_STANDBYS, HealthReasons.NO_FAILOVER);
+
+    private static final List<AlarmCode> OF_ANY_MEMBER =
+            Stream.of(OF_DCS, OF_ROUTES, LOST, OF_MEMBER, List.of(HealthReasons.VOTER_LOST))
+                    .flatMap(List::stream)
+                    .toList();
+
     private static final List<AlarmCode> OF_COMMITS =
             List.of(AlarmCode.COMMITS_BLOCKED, AlarmCode.COMMITS_WAITING);
 
-    private final ClusterHealth health;
+    private final List<Reason> reasons;
+    private final @Nullable String leader;
 
-    Causes(ClusterHealth health) {
-        this.health = health;
+    Causes(List<Reason> reasons, @Nullable String leader) {
+        this.reasons = reasons;
+        this.leader = leader;
     }
 
     /// Returns the reason at the start of the chain, which may be the given one.
     Reason root(Reason reason) {
-        return direct(reason).filter(cause -> !cause.equals(reason)).map(this::root).orElse(reason);
+        // Planned work explains what the others observe, but not a member's own alarm.
+        return direct(reason)
+                .filter(cause -> !cause.equals(reason) && !(cause.isNote() && reason.raised()))
+                .map(this::root)
+                .orElse(reason);
     }
 
     private Optional<Reason> direct(Reason reason) {
@@ -92,12 +108,11 @@ final class Causes {
         if (reason.alarm().is(HealthReasons.VOTER_LOST)) {
             // A voter need not be a member, so each lost member explains at most one.
             List<Reason> voters =
-                    health.reasons().stream()
+                    reasons.stream()
                             .filter(other -> other.alarm().is(HealthReasons.VOTER_LOST))
                             .toList();
-            List<Reason> lost =
-                    health.reasons().stream().filter(other -> isOneOf(other, LOST)).toList();
-            return voters.size() <= lost.size() ? Optional.of(lost.getFirst()) : Optional.empty();
+            List<Reason> lost = reasons.stream().filter(other -> isOneOf(other, LOST)).toList();
+            return voters.size() <= lost.size() ? first(LOST, _ -> true) : Optional.empty();
         }
         if (isOneOf(reason, OF_COMMITS) && isStandbyOutBesidesALostOne()) {
             // Either standby could confirm the commits, so neither is the cause.
@@ -106,17 +121,11 @@ final class Causes {
                     _ -> true);
         }
         if (isOneOf(reason, OF_CLUSTER)) {
-            return first(
-                    Stream.of(
-                                    OF_DCS,
-                                    OF_ROUTES,
-                                    LOST,
-                                    OF_MEMBER,
-                                    List.of(HealthReasons.VOTER_LOST),
-                                    OF_CLUSTER)
-                            .flatMap(List::stream)
-                            .toList(),
-                    _ -> true);
+            // Planned work is no excuse for writes that have stopped.
+            boolean excusable =
+                    reason.isNote() || (!reason.raised() && isOneOf(reason, OF_RESERVES));
+            return first(OF_ANY_MEMBER, cause -> excusable || !cause.isNote())
+                    .or(() -> first(OF_CLUSTER, cause -> excusable || !cause.isNote()));
         }
         Predicate<Reason> sameMember = other -> other.about().equals(reason.about());
         if (reason.alarm().is(AlarmCode.REPLICATION_LOGIN_REFUSED)) {
@@ -130,27 +139,26 @@ final class Causes {
     }
 
     private boolean isStandbyOutBesidesALostOne() {
-        Predicate<Reason> ofStandby = reason -> !reason.about().equals(health.leader());
+        Predicate<Reason> ofStandby = reason -> !reason.about().equals(leader);
         return first(LOST, ofStandby).isPresent()
                 && (first(List.of(HealthReasons.DOWN), ofStandby).isPresent()
                         || first(NO_STREAM, ofStandby).isPresent());
     }
 
     private Optional<Reason> ofLeader() {
-        return health.leader() == null
+        return leader == null
                 ? first(LOST, _ -> true)
                 : first(
                         List.of(RehearsedRoutes.ADDRESS_UNUSABLE),
-                        other -> other.about().equals(health.leader()));
+                        other -> other.about().equals(leader));
     }
 
-    /// Returns a reason with the earliest of these codes.
+    /// Returns a reason with the earliest of these codes, and a note only if there is no other.
     private Optional<Reason> first(List<AlarmCode> codes, Predicate<Reason> wanted) {
         return codes.stream()
-                .flatMap(
-                        code -> health.reasons().stream().filter(reason -> reason.alarm().is(code)))
+                .flatMap(code -> reasons.stream().filter(reason -> reason.alarm().is(code)))
                 .filter(wanted)
-                .findFirst();
+                .min(Comparator.comparing(Reason::isNote));
     }
 
     private static boolean isOneOf(Reason reason, List<AlarmCode> codes) {

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 /// @param slotsAhead the logical slots whose consumers could be ahead of the new leader, and would
 ///   then skip its first changes without an error; also if that is unknown
 /// @param slotsMissing the permanent logical slots of which a candidate has no verified copy
-/// @param doubt why it is unknown whether the new leader would have all commits; empty if it is
-///   known
+/// @param doubt why it is unknown whether the new leader would have all commits, or whether the
+///   obstacle is real; empty if it is known
 /// @param shortcomings why a candidate could not serve the applications as the leader does; empty
 ///   if all could
 public record FailoverOutlook(
@@ -95,7 +95,9 @@ public record FailoverOutlook(
             return "A failover was not checked: " + obstacle;
         }
         if (!isPossible()) {
-            return (awaitsRehearsal() ? "A failover may fail: " : "A failover would fail: ")
+            return (awaitsRehearsal() || !doubt.isEmpty()
+                            ? "A failover may fail: "
+                            : "A failover would fail: ")
                     + obstacle;
         }
         List<String> others = candidates.subList(1, candidates.size());
@@ -162,6 +164,13 @@ public record FailoverOutlook(
                             voters != null && !dcs.isProven() ? dcs.observation() : NOT_CHECKED);
         }
         if (!obstacle.isEmpty()) {
+            boolean unsure =
+                    ofPauseOrDcs(facts).isEmpty()
+                            && (voters == null || dcs.isProven())
+                            && survivors(facts).stream()
+                                    .anyMatch(name ->
+                                            facts.report(name).problem() != null
+                                                    && !facts.isDistrusted(name));
             return new FailoverOutlook(
                     List.of(),
                     !facts.settings().isStandbyCluster(),
@@ -169,7 +178,7 @@ public record FailoverOutlook(
                     objections,
                     Claim.slotsAhead(facts),
                     List.of(),
-                    "",
+                    unsure ? "a standby does not respond to this host" : "",
                     "");
         }
         Claim commits = Claim.commitsSurvive(facts);

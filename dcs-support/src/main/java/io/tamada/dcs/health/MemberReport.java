@@ -11,6 +11,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Timeline;
@@ -47,6 +48,16 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// The field with the evidence for the verdict.
     public static final String OBSERVED = "observed";
+
+    private static final Set<PostgresState> BUSY =
+            Set.of(
+                    PostgresState.INITIALIZING,
+                    PostgresState.CUSTOM_BOOTSTRAP,
+                    PostgresState.CREATING_REPLICA,
+                    PostgresState.STARTING,
+                    PostgresState.STARTING_AFTER_CUSTOM_BOOTSTRAP,
+                    PostgresState.RESTARTING,
+                    PostgresState.STOPPING);
 
     /// Parses the body of a response, whatever its status code.
     public static MemberReport parse(String body) {
@@ -202,6 +213,11 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     /// Returns the running long task; null for none.
     public @Nullable String task() {
         return text(own(), "task");
+    }
+
+    /// Whether the member is starting, stopping, copying or promoting its server.
+    public boolean isBusy() {
+        return task() != null || PostgresState.of(state()).filter(BUSY::contains).isPresent();
     }
 
     /// Returns the running long task or upgrade check with its progress; null for none.

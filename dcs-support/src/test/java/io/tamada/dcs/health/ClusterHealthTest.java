@@ -13,16 +13,20 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.FailsafeList;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SyncState;
+import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Tags;
+import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.internal.MemberExtras;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZonedDateTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -219,14 +223,169 @@ class ClusterHealthTest {
         expect(State.HEALTHY);
     }
 
+    private static final ZonedDateTime NOW = ZonedDateTime.parse("2027-01-10T03:13:00Z");
+
+    private void leaderRenewed(int secondsAgo) {
+        standby(
+                B,
+                END,
+                STREAMING + ", 'tamada': {'leader_lease_age_ms': %d}".formatted(secondsAgo * 1000));
+    }
+
     @Test
-    void theKeysOfALostLeaderProveNothing() {
+    void aLeaderThatDoesNotRespondIsUnknownWhileItRenewsItsLease() {
         reports.remove(A);
-        standby(B, END, "'tags': {}");
+        leaderRenewed(3);
+        ClusterHealth health = expect(State.UNKNOWN, "a member_unreachable");
+        assertThat(health.leader()).isNull();
+        assertThat(health.describe(NOW))
+                .containsExactly(
+                        "unknown. a does not respond to this host, but renewed its lease 3 s ago. If it has failed, b or c takes over in about 27 s, and may lose the latest commits.");
+        assertThat(Json.compact(health.document(NOW.toInstant())))
+                .doesNotContain("tamadactl failover");
+    }
+
+    @Test
+    void aClusterWhoseMembersAllTimeOutIsUnknown() {
+        reports.clear();
+        ClusterHealth health = ClusterHealth.of(facts());
+        assertThat(health.state()).isEqualTo(State.UNKNOWN);
+        assertThat(health.failover().sentence()).startsWith("A failover may fail");
+    }
+
+    @Test
+    void aLeaderThatHasStoppedRenewingIsBeingReplaced() {
+        config.put("synchronous_mode", true);
+        view.sync(SyncState.of(A, List.of(B), 0));
+        reports.remove(A);
+        leaderRenewed(23);
+        assertThat(ClusterHealth.of(facts()).describe(NOW).getFirst())
+                .contains("may lose the latest commits");
+
+        view.status(view.build().status().withAcknowledged(Lsn.of(END)));
         ClusterHealth health =
                 expect(State.UNAVAILABLE, "cluster leader_down", "a member_unreachable");
-        assertThat(health.leader()).isNull();
-        assertThat(health.failover().candidate()).isEqualTo("b");
+        assertThat(health.describe(NOW))
+                .containsExactly(
+                        "failing over. a has not responded for 23 s. b takes over in about 7 s, and loses no commits. No action is needed.");
+        assertThat(health.reasons()).allMatch(ClusterHealth.Reason::isNote);
+
+        config.put("pause", true);
+        assertThat(ClusterHealth.of(facts()).describe(NOW).getFirst()).startsWith("unavailable");
+    }
+
+    /// Has `b` take over from `a`, whose key has left the DCS.
+    private void failedOver() {
+        view.leader(B)
+                .withoutMember(A)
+                .withoutMember(C)
+                .status(new ClusterStatus(Lsn.of(END), Map.of(), Set.of("a", "b")));
+        primary(
+                B,
+                """
+                'tamada': {'lineage': '1@0/0 2@0/10', 'term': {'kind': 'failover', 'former_leader': 'a',
+                  'since': '2027-01-10T03:12:55Z', 'former_leader_seen': '2027-01-10T03:12:40Z'}}
+                """);
+    }
+
+    private String description() {
+        return String.join("\n", ClusterHealth.of(facts()).describe(NOW));
+    }
+
+    @Test
+    void noCommitsWereLostOnlyIfTheElectionHasProvenIt() {
+        failedOver();
+        String past =
+                "degraded. a is missing since 03:12:40. b took over at 03:12:55; writes were stopped for 15 s, and ";
+        assertThat(description())
+                .startsWith(past + "whether commits were lost is unknown until a returns.\n");
+
+        view.status(view.build().status().withLosslessEnds(Map.of(Timeline.FIRST, Lsn.of(16))));
+        assertThat(description()).startsWith(past + "no commits were lost.\n");
+    }
+
+    @Test
+    void aFormerLeaderThatReturnsSaysWhetherCommitsWereLost() {
+        failedOver();
+        view.member(MemberStatus.builder(A).build());
+        standby(A, END, STREAMING);
+        assertThat(description()).endsWith("is unknown, because a has no record of them.");
+
+        standby(A, END, STREAMING + ", 'tamada': {'term': {'rejoined': true}}");
+        assertThat(description())
+                .endsWith("a has rejoined with its data and reports no lost commits.");
+        assertThat(ClusterHealth.of(facts()).describe(NOW.plusDays(2))).hasSize(1);
+
+        view.status(view.build().status().withLosslessEnds(Map.of(Timeline.FIRST, Lsn.of(16))));
+        standby(
+                A,
+                END,
+                STREAMING
+                        + ", 'tamada': {'alarms': [{'code': 'commits_lost', 'message': '3 were lost'}]}");
+        assertThat(description()).endsWith("a reports that 3 were lost.");
+    }
+
+    @Test
+    void plannedWorkIsANoteUntilTheMemberRaisesAnAlarm() {
+        view.withoutMember(C).status(new ClusterStatus(Lsn.of(END), Map.of(), Set.of("a", "b")));
+        report(B, "'state': 'creating replica', 'role': 'uninitialized'");
+        assertThat(
+                        expect(State.DEGRADED, "b member_down", "cluster no_failover_candidate")
+                                .reasons())
+                .allMatch(reason -> reason.isNote() && reason.alarm().remedy().isEmpty());
+
+        report(B, "'state': 'creating replica', 'tamada': {'alarms': [{'code': 'clone_failed'}]}");
+        assertThat(ClusterHealth.of(facts()).reasons()).noneMatch(ClusterHealth.Reason::isNote);
+    }
+
+    @Test
+    void aCloneIsNoExcuseForAClusterWithoutALeader() {
+        view.leader(LeaderKey.free()).initialized(new SystemId("1234567890"));
+        report(A, "'state': 'stopped', 'role': 'replica'");
+        report(B, "'state': 'stopped', 'role': 'replica'");
+        report(C, "'state': 'creating replica', 'role': 'uninitialized'");
+        assertThat(ClusterHealth.of(facts()).reasons())
+                .anyMatch(reason -> reason.alarm().code().equals("no_leader") && !reason.isNote());
+    }
+
+    @Test
+    void aClusterThatIsSecondsOldGetsOnlyNotes() {
+        view.withoutMember(B).withoutMember(C).status(ClusterStatus.UNKNOWN);
+        voters(true, true, false);
+        String started = "'postmaster_start_time': '1970-01-01 00:01:00+00:00', 'dcs_last_seen': ";
+        primary(A, started + 65);
+        assertThat(
+                        expect(
+                                        State.DEGRADED,
+                                        "cluster dcs_voter_lost",
+                                        "cluster no_failover_candidate")
+                                .reasons())
+                .allMatch(ClusterHealth.Reason::isNote);
+
+        primary(A, started + 600);
+        assertThat(ClusterHealth.of(facts(), voters).reasons())
+                .noneMatch(ClusterHealth.Reason::isNote);
+    }
+
+    @Test
+    void aSwitchoverNeedsNoAction() {
+        view.failover(new FailoverRequest.Switchover(A, B, null));
+        report(A, "'state': 'stopped', 'role': 'primary'");
+        ClusterHealth health = expect(State.UNAVAILABLE, "cluster leader_down", "a member_down");
+        assertThat(health.describe(NOW).getFirst()).startsWith("switching over.");
+        assertThat(health.reasons()).allMatch(ClusterHealth.Reason::isNote);
+    }
+
+    @Test
+    void aLostHostHasOneRemedy() {
+        view.withoutMember(C);
+        voters(true, true, false);
+        assertThat(ClusterHealth.of(facts(), voters).reasons())
+                .extracting(reason -> reason.alarm().remedy())
+                .filteredOn(remedy -> !remedy.isEmpty())
+                .singleElement()
+                .asString()
+                .endsWith("tamadactl remove-member demo c");
     }
 
     @Test
@@ -630,7 +789,14 @@ class ClusterHealthTest {
                                 .getFirst()
                                 .alarm()
                                 .remedy())
-                .endsWith("tamadactl failover demo --candidate b");
+                .doesNotContain("failover");
+
+        primary(
+                A,
+                "'tamada': {'alarms': [{'code': 'commits_waiting'}], 'observed': {'stalled_standbys': ['b', 'c']}}");
+        assertThat(ClusterHealth.of(facts()).causes().keySet())
+                .anyMatch(reason ->
+                        reason.alarm().remedy().endsWith("tamadactl failover demo --candidate b"));
     }
 
     @Test
@@ -683,7 +849,8 @@ class ClusterHealthTest {
                         "a archiving_failed");
 
         assertThat(causes(health)).containsExactly("c member_unreachable", "a archiving_failed");
-        assertThat(Json.compact(health.document())).contains("\"cause\":0");
+        int lost = health.reasons().indexOf(health.causes().keySet().iterator().next());
+        assertThat(Json.compact(health.document())).contains("\"cause\":" + lost);
     }
 
     private void replays(MemberName name, int seconds, int lasting) {

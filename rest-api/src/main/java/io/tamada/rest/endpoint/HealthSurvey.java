@@ -70,7 +70,7 @@ final class HealthSurvey {
     /// Returns the verdict with its evidence. Waits for at most three rounds of requests.
     Map<String, @Nullable Object> document() throws InterruptedException {
         Result result = current();
-        Map<String, @Nullable Object> document = result.health().document();
+        Map<String, @Nullable Object> document = result.health().document(node.time().wall());
         document.put("failover_seconds", result.failoverSeconds());
         document.put("evidence", result.evidence().stream().map(Claim::document).toList());
         return document;

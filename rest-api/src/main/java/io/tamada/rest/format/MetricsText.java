@@ -284,10 +284,10 @@ public final class MetricsText {
     private void verdict(ClusterHealth health) {
         gauge(
                 "tamada_cluster_health",
-                "Health of the cluster as this member sees it: 0 healthy, 1 degraded, 2 unavailable.",
+                "Health of the cluster as this member sees it: 0 healthy, 1 degraded or unknown, 2 unavailable.",
                 switch (health.state()) {
                     case HEALTHY -> "0";
-                    case DEGRADED -> "1";
+                    case DEGRADED, UNKNOWN -> "1";
                     case UNAVAILABLE -> "2";
                 });
         gauge(

@@ -14,7 +14,7 @@ const EVERY = 5000, LEASE_EVERY = 1000, CHARTS_EVERY = 10_000;
 // After this time without a complete refresh, the page no longer claims to know the cluster's state.
 const STALE_AFTER = 2 * EVERY + 2000;
 
-const COLORS = { healthy: "good", degraded: "warn", unavailable: "bad" };
+const COLORS = { healthy: "good", degraded: "warn", unknown: "warn", unavailable: "bad" };
 
 // Requests to unreachable members take seconds to fail. The page renders without waiting for them.
 const OTHERS_WITHIN = 300;
@@ -87,12 +87,12 @@ function showAll() {
   say("scope", live.scope);
   document.title = `${live.scope} – Tamada`;
   document.body.classList.remove("stale");
-  const title = verdict.state[0].toUpperCase() + verdict.state.slice(1);
+  const title = (verdict.activity ?? verdict.state).replace(/^./, first => first.toUpperCase());
   health(COLORS[verdict.state],
-    [title, verdict.leader ? `${verdict.leader} is the leader` : "no leader is serving",
+    [title, verdict.leader ? `${verdict.leader} is the leader` : verdict.state === "unknown" ? "the leader does not respond" : "no leader is serving",
       `${verdict.healthy_members.length} of ${verdict.members.length + verdict.missing.length} members healthy`,
       ...(live.paused ? ["paused: no automatic failover"] : [])].join(" · "));
-  say("failover", `${verdict.failover.message}.`);
+  say("failover", verdict.message);
   removeOutdated(state);
   showAge();
   show("notices", notices(cluster, live, verdict, actions));

@@ -1,6 +1,6 @@
 // Formats values for display.
 
-export const SEVERITY_COLORS = { critical: "bad", warning: "warn" };
+export const SEVERITY_COLORS = { critical: "bad", warning: "warn", note: "" };
 
 export function bytes(value) {
   const units = ["B", "kB", "MB", "GB", "TB"];

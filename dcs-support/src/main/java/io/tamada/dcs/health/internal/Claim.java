@@ -171,6 +171,13 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
             }
         }
         MemberReport leader = leader(facts);
+        // A leader publishes this position only while all its commits wait for standbys.
+        if (leader.problem() != null && facts.view().status().acknowledged() != null) {
+            return new Claim(
+                    id,
+                    true,
+                    "the leader has published that all its commits wait for the standbys in /sync");
+        }
         MemberObservations observed = leader.observed();
         String level = observed.synchronousCommit();
         if (level != null) {

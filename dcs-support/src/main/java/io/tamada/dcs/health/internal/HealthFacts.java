@@ -4,6 +4,7 @@ import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.health.Objection;
 import io.tamada.ha.health.internal.Eligibility;
 import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
@@ -14,10 +15,13 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.internal.SlotNames;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -57,7 +61,8 @@ public record HealthFacts(
     }
 
     /// Collects the members' reports. It asks for the result of their last HA cycle, which costs
-    /// them nothing, and for a new probe only where an old position would look like lag.
+    /// them nothing, and for a new one only where an old position would look like lag, or where the
+    /// leader does not respond.
     ///
     /// @param ask sends `GET` for a path to the members concurrently, and returns the reports in
     ///   the same order
@@ -81,12 +86,15 @@ public record HealthFacts(
         }
         Map<MemberName, MemberReport> reports = new HashMap<>();
         List<MemberReport> last = ask.apply(members, "health");
+        int leader = members.indexOf(view.leaderMember());
+        boolean unanswered = leader >= 0 && last.get(leader).problem() != null;
         List<MemberStatus> behind = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
             MemberName name = members.get(i).name();
             reports.put(name, last.get(i));
             if (!view.leader().isHeldBy(name)
-                    && lag(view, settings, name, last.get(i).answer()) != null) {
+                    && ((unanswered && last.get(i).leaderLeaseAge() != null)
+                            || lag(view, settings, name, last.get(i).answer()) != null)) {
                 behind.add(members.get(i));
             }
         }
@@ -131,7 +139,7 @@ public record HealthFacts(
     }
 
     /// Returns the members of the view, with the tags and the replication state of this moment.
-    List<MemberStatus> members() {
+    public List<MemberStatus> members() {
         return view.members().values().stream().map(this::current).toList();
     }
 
@@ -150,9 +158,48 @@ public record HealthFacts(
                 .build();
     }
 
-    List<Alarm> alarms(MemberStatus member) {
+    public List<Alarm> alarms(MemberStatus member) {
         MemberReport report = report(member.name());
         return report.problem() == null ? report.alarms() : member.alarms();
+    }
+
+    /// Whether a member has an alarm with one of these codes that is more than a note.
+    public boolean raises(MemberStatus member, AlarmCode... codes) {
+        return alarms(member).stream()
+                .anyMatch(a -> a.severity() != Severity.NOTE && Stream.of(codes).anyMatch(a::is));
+    }
+
+    /// Whether a member has a critical alarm, so that waiting will not help it.
+    public boolean isStuck(MemberStatus member) {
+        return alarms(member).stream().anyMatch(alarm -> alarm.severity() == Severity.CRITICAL);
+    }
+
+    /// Returns how long ago a standby last saw the leader renew its lease; null if none reports it.
+    public @Nullable Duration leaseAge() {
+        return reports.values().stream()
+                .map(MemberReport::leaderLeaseAge)
+                .filter(Objects::nonNull)
+                .min(Comparator.naturalOrder())
+                .orElse(null);
+    }
+
+    /// Whether the leader has missed a renewal of its lease.
+    public boolean isLeaseOverdue() {
+        Duration age = leaseAge();
+        return age != null && age.toMillis() > settings.timings().ttl().toMillis() / 2;
+    }
+
+    /// Whether the leader does not respond to the caller, while nothing shows that it has failed.
+    public boolean isLeaderUnknown() {
+        MemberStatus leader = view.leaderMember();
+        return leader != null
+                && serving() == null
+                && report(leader.name()).problem() != null
+                && leader.isRunning()
+                && !isLeaseOverdue()
+                && (dcsReachable
+                        || reports.values().stream()
+                                .anyMatch(r -> r.problem() == null && r.reachesDcs()));
     }
 
     /// Returns the members that run as a primary or standby leader, whatever the leader key says.

@@ -1,10 +1,10 @@
 package io.tamada.dcs.health.internal;
 
-import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.peer.MemberObservations.Rehearsed;
 import io.tamada.dcs.peer.Rehearsal;
 import io.tamada.dcs.peer.Rehearsal.Route;
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import java.util.ArrayList;
@@ -127,17 +127,15 @@ public final class RehearsedRoutes {
                 id, true, "every member has tried its requests and logins with the others");
     }
 
-    /// Returns one reason for each member and code, however many routes share the mistake.
-    List<ClusterHealth.Reason> reasons() {
-        Map<List<?>, ClusterHealth.Reason> found = new LinkedHashMap<>();
-        for (Entry entry : failed) {
-            MemberName culprit = culprit(entry);
+    /// Returns one finding for each member and code, however many routes share the mistake.
+    static List<Finding> findings(ClusterFacts cluster) {
+        RehearsedRoutes routes = new RehearsedRoutes(cluster.facts());
+        Map<List<?>, Finding> found = new LinkedHashMap<>();
+        for (Entry entry : routes.failed) {
+            String culprit = routes.culprit(entry).value();
             found.putIfAbsent(
                     List.of(culprit, entry.code()),
-                    new ClusterHealth.Reason(
-                            culprit.value(),
-                            entry.code().problem(entry.sentence(), remedy(entry)).since(null),
-                            false));
+                    entry.code().finding(entry.sentence(), remedy(cluster, entry)).about(culprit));
         }
         return List.copyOf(found.values());
     }
@@ -160,16 +158,15 @@ public final class RehearsedRoutes {
                 .count();
     }
 
-    private String remedy(Entry entry) {
-        Advice advice = new Advice(facts);
+    private static String remedy(ClusterFacts cluster, Entry entry) {
         if (entry.code().equals(ADDRESS_UNUSABLE)) {
-            MemberStatus target = Objects.requireNonNull(facts.view().member(entry.to()));
+            MemberStatus target = Objects.requireNonNull(cluster.facts().view().member(entry.to()));
             return "check postgresql.connect_address (%s), postgresql.listen and the firewall of %s%s"
                     .formatted(
                             Objects.toString(target.connUrl(), "not set")
                                     .replaceAll("^\\w+://(.*@)?|/.*", ""),
                             entry.to(),
-                            advice.ifCutOff(entry.to()));
+                            cluster.ifCutOff(entry.to()));
         }
         String check =
                 entry.route().isLogin()

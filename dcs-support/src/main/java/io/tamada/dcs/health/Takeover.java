@@ -1,0 +1,121 @@
+package io.tamada.dcs.health;
+
+import io.tamada.dcs.health.internal.HealthFacts;
+import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.journal.ChangeKind;
+import io.tamada.dcs.journal.OwnTerm;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.TimelineHistory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The failover by which the leader came to lead.
+///
+/// @param formerSeen when the former leader was last seen to renew its lease; null unless that
+///   lease ran out
+/// @param commits a clause that says whether commits were lost
+public record Takeover(
+        String leader, String former, Instant at, @Nullable Instant formerSeen, String commits) {
+
+    /// Returns null unless the leader's journal shows a failover, or a leader that was shut down.
+    static @Nullable Takeover of(HealthFacts facts) {
+        MemberName leader = facts.serving();
+        Map<?, ?> term = leader == null ? Map.of() : facts.report(leader).term();
+        Object kind = term.get(OwnTerm.KIND);
+        Instant since = time(term.get(OwnTerm.SINCE));
+        if (leader == null
+                || since == null
+                || !(term.get(OwnTerm.FORMER_LEADER) instanceof String former)
+                || !(ChangeKind.FAILOVER.code().equals(kind)
+                        || ChangeKind.HANDOVER.code().equals(kind))) {
+            return null;
+        }
+        // The journal has the beginning of the promotion, and the history its end.
+        TimelineHistory history = facts.view().history();
+        Instant promoted =
+                history == null
+                                || history.isEmpty()
+                                || !leader.value().equals(history.last().newLeader())
+                        ? null
+                        : time(history.last().time());
+        return new Takeover(
+                leader.value(),
+                former,
+                promoted != null && promoted.isAfter(since) ? promoted : since,
+                time(term.get(OwnTerm.FORMER_SEEN)),
+                commits(facts, leader, former));
+    }
+
+    /// A loss that a member has found outweighs what the election has concluded.
+    private static String commits(HealthFacts facts, MemberName leader, String former) {
+        for (MemberStatus member : facts.members()) {
+            for (Alarm alarm : facts.alarms(member)) {
+                if (alarm.code().equals("commits_lost")) {
+                    return member.name() + " reports that " + alarm.message();
+                }
+            }
+        }
+        List<Lineage.Promotion> promotions =
+                facts.report(leader).answer() instanceof PeerAnswer.Answered answer
+                        ? answer.lineage().promotions()
+                        : List.of();
+        if (promotions.size() > 1
+                && facts.view()
+                        .status()
+                        .losslessEnds()
+                        .containsKey(promotions.get(promotions.size() - 2).timeline())) {
+            return "no commits were lost";
+        }
+        MemberReport returned =
+                facts.members().stream()
+                        .filter(member -> member.name().value().equals(former))
+                        .map(member -> facts.report(member.name()))
+                        .filter(report -> "streaming".equals(report.replicationState()))
+                        .findFirst()
+                        .orElse(null);
+        if (returned == null) {
+            return "whether commits were lost is unknown until %s %s"
+                    .formatted(
+                            former, facts.missing().contains(former) ? "returns" : "has rejoined");
+        }
+        return returned.term().containsKey(OwnTerm.REJOINED)
+                ? former + " has rejoined with its data and reports no lost commits"
+                : "whether commits were lost is unknown, because %s has no record of them"
+                        .formatted(former);
+    }
+
+    private static @Nullable Instant time(@Nullable Object text) {
+        return Timestamps.parse(String.valueOf(text)).orElse(null);
+    }
+
+    /// @param missing whether the former leader has not returned
+    String message(boolean missing, Function<Instant, String> clock) {
+        String tookOver =
+                missing
+                        ? "%s is missing%s. %s took over"
+                                .formatted(
+                                        former,
+                                        formerSeen == null
+                                                ? ""
+                                                : " since " + clock.apply(formerSeen),
+                                        leader)
+                        : leader + " took over from " + former;
+        String stopped =
+                formerSeen == null
+                        ? ""
+                        : "writes were stopped for %d s, and "
+                                .formatted(
+                                        Duration.between(formerSeen, at)
+                                                .plusMillis(500)
+                                                .toSeconds());
+        return "%s at %s; %s%s.".formatted(tookOver, clock.apply(at), stopped, commits);
+    }
+}

@@ -1,0 +1,91 @@
+package io.tamada.dcs.health.internal;
+
+import static io.tamada.dcs.health.internal.ClusterFacts.noteIf;
+
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.Finding;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.internal.Values;
+import io.tamada.ha.upgrade.UpgradeRecord;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Every member responds and runs PostgreSQL, and every voter of the embedded DCS is there.
+final class MembersCheck implements ClusterCheck {
+
+    @Override
+    public List<Finding> run(ClusterFacts cluster) {
+        HealthFacts facts = cluster.facts();
+        List<Finding> found = new ArrayList<>();
+        for (MemberStatus member : facts.members()) {
+            MemberName name = member.name();
+            MemberReport report = facts.report(name);
+            if (report.problem() != null) {
+                found.add(unanswered(cluster, member).about(name.value()));
+            } else if (!HealthFacts.isRunning(report)
+                    // The standby that an upgrade holds back is stopped on purpose.
+                    && !facts.raises(member, UpgradeRecord.UNFINISHED)) {
+                found.add(
+                        noteIf(
+                                (report.isBusy() || cluster.isSettling()) && !facts.isStuck(member),
+                                cluster.seeJournal(
+                                        name,
+                                        HealthReasons.DOWN,
+                                        "PostgreSQL is in state '" + report.state() + "'")));
+            }
+        }
+        for (String name : facts.missing()) {
+            found.add(
+                    noteIf(
+                            cluster.activity() != null,
+                            HealthReasons.MISSING
+                                    .finding(
+                                            "is missing: its key has left the DCS",
+                                            "start it" + orRemove(cluster, name))
+                                    .about(name)));
+        }
+        if (cluster.voters() instanceof StoreServers.Listing.Seen(var all)) {
+            all.stream()
+                    .filter(voter -> !voter.heard())
+                    .forEach(voter -> found.add(noteIf(cluster.isSettling(), lost(facts, voter))));
+        }
+        return found;
+    }
+
+    private static Finding unanswered(ClusterFacts cluster, MemberStatus member) {
+        MemberName name = member.name();
+        String problem = cluster.facts().report(name).problem();
+        if (cluster.facts().isDistrusted(name)) {
+            return HealthReasons.NOT_CHECKED.finding(
+                    "not checked, because " + problem,
+                    "give the client the CA or the self-signed certificate in ctl.cacert, or correct the member's certificate");
+        }
+        return noteIf(
+                cluster.activity() != null && cluster.facts().view().leader().isHeldBy(name),
+                HealthReasons.UNREACHABLE.finding(
+                        "the REST API is unreachable: " + problem,
+                        // An agent publishes this state last when it is shut down.
+                        member.state().equals(PostgresState.STOPPED.text())
+                                ? "it was stopped; start its agent"
+                                        + orRemove(cluster, name.value())
+                                : "check that its agent is up, and check restapi.connect_address and its firewall"
+                                        + cluster.ifCutOff(name)));
+    }
+
+    private static String orRemove(ClusterFacts cluster, String member) {
+        return "; only if it is gone for good, remove it: "
+                + cluster.command("remove-member", member);
+    }
+
+    private static Finding lost(HealthFacts facts, StoreServers.Server voter) {
+        return HealthReasons.VOTER_LOST.finding(
+                "DCS server " + voter.address() + " is unreachable",
+                "start it, or check its firewall if it runs; only if it is gone for good, remove it: tamadactl remove-store-server %s %s"
+                        .formatted(
+                                Values.shellWord(voter.address()),
+                                Values.shellWord(facts.cluster())));
+    }
+}
