@@ -31,13 +31,15 @@ public final class ClassCache {
             throws IOException, InterruptedException {
         Cluster cluster = builder.build();
         Member recorded = cluster.members().getFirst();
-        try (cluster) {
+        try {
             recorded.environment().put("TAMADA_JAVA_OPTS", "-XX:AOTCacheOutput=" + output);
             cluster.start();
             cluster.awaitHealthy();
             recorded.environment().clear();
             cluster.ctl("list");
             recorded.stop();
+        } finally {
+            cluster.discard();
         }
     }
 

@@ -242,6 +242,13 @@ public final class Cluster implements AutoCloseable {
         dcs.stop();
     }
 
+    /// Ends all processes at once, for a cluster whose files are about to be deleted. In [#close],
+    /// members that have lost the majority of the embedded DCS wait for `retry_timeout`.
+    public void discard() {
+        members.forEach(Member::discard);
+        dcs.stop();
+    }
+
     /// Stops a cluster with the embedded DCS that another JVM left running.
     public static void stopAt(Path folder) throws IOException {
         List<Path> members;

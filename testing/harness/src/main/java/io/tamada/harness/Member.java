@@ -246,6 +246,16 @@ public final class Member {
         server.kill();
     }
 
+    /// Kills the agent, and ends PostgreSQL without a checkpoint.
+    void discard() {
+        supervised = false;
+        List<ProcessHandle> family = agent.family();
+        List<ProcessHandle> servers = server.all();
+        family.stream().filter(p -> !servers.contains(p)).forEach(ProcessHandle::destroyForcibly);
+        server.quit();
+        awaitAgentExit();
+    }
+
     // ---- PostgreSQL
 
     /// As the superuser, over the Unix-domain socket.
