@@ -1,11 +1,8 @@
 package io.tamada.pg;
 
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 
 /// What depends on the version, on PostgreSQL 19.
-@Tag("full")
-@Tag("versions")
 class Postgres19Test extends RealPostgresTest {
 
     @Override

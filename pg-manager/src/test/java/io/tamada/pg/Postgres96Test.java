@@ -1,11 +1,8 @@
 package io.tamada.pg;
 
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 
 /// What depends on the version, on PostgreSQL 9.6, whose base backup always syncs.
-@Tag("full")
-@Tag("versions")
 class Postgres96Test extends RealPostgresTest {
 
     @Override
