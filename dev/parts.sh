@@ -4,7 +4,7 @@
 #   host        first, in the caller's tree and as the caller, who may be root
 #   background  only computes, so it runs at the lowest priority beside the main stage
 #   main        one after another
-#   beside      mostly waits, so it runs beside the main stage
+#   beside      mostly waits, so it runs beside the main stage, one after another
 #   last        builds again, so nothing may run beside it
 #
 # `tests TAGS PATTERN` selects by JUnit tags and by the path of the source. Of the parts with the same tags, the first
@@ -41,12 +41,12 @@ part smoke              quick beside     tests 'smoke & !full' "$(tagged smoke)"
 part slow-unit          all   main       tests 'slow & !integration & !smoke & !full' .
 part host-faults        all   beside     tests 'integration & !smoke & !full' /dist/cluster/hostfault/
 part servers            all   main       tests 'integration & !smoke & !full' '^(?!dist/)'
-part console            all   main       tests 'integration & !smoke & !full' /dist/cluster/console/
-part citus              all   main       tests 'integration & !smoke & !full' /dist/cluster/citus/
-part latest-data        all   main       tests 'integration & !smoke & !full' /dist/cluster/release/
+part console            all   beside     tests 'integration & !smoke & !full' /dist/cluster/console/
+part citus              all   beside     tests 'integration & !smoke & !full' /dist/cluster/citus/
+part latest-data        all   beside     tests 'integration & !smoke & !full' /dist/cluster/release/
 part clusters           all   main       tests 'integration & !smoke & !full' .
-part examples           all   main       dev/test/examples
-part latest-programs    all   main       dev/test/compatibility
+part examples           all   beside     dev/test/examples
+part latest-programs    all   beside     dev/test/compatibility
 part demo               all   main       ./demo --check
 
 part full-versions      full  main       tests 'full & versions' "$(tagged versions)"

@@ -16,8 +16,8 @@
 
   <properties>
     <module.name>io.tamada.pg</module.name>
-    <!-- Two test JVMs, because much of the build waits for this module. -->
-    <tests.forks>2</tests.forks>
+    <!-- The tests with servers mostly wait, so three run in parallel. -->
+    <tests.forks>3</tests.forks>
     <!-- Set to true if there is no C compiler. On Linux the agent then needs a watchdog or `lease_guard: off`. -->
     <lease-guard.skip>false</lease-guard.skip>
   </properties>
