@@ -41,11 +41,11 @@ public enum Rule {
             "released the leader key: the local system identifier does not match the cluster"),
     PRIMARY_FIRST(
             "the DCS has no initialize key and this member is a standby: start the agent on the primary first"),
-    ASK_RECORDS("the DCS may be outdated: asking what %s know of the cluster"),
+    ASK_RECORDS("the DCS may be outdated: asking %s for the last state of the cluster that they have seen"),
     ASK_MEMBERS("the DCS is older than what this member knows: requesting the status of %s"),
     ASK_UPSTREAM("the DCS is empty: checking whether the last upstream %s is in service"),
     REPLACE_OLD_CONFIG("the DCS has gone back to an earlier configuration: writing the latest one"),
-    READ_WAL_END("checking that the data has all WAL that it is known to have written"),
+    READ_WAL_END("checking that the data directory is not older than what this member has written before"),
     MEMBERS_IN_OTHER_DCS("skipping the leader race: this DCS is outdated, and %s may use another"),
     LEADER_IN_OTHER_DCS("skipping the leader race: this DCS is outdated, and %s leads in another"),
     DELETE_LEFTOVER_KEY("deleting the key /%s of a previous cluster with this name"),
@@ -102,7 +102,7 @@ public enum Rule {
     DIVERGENCE_UNKNOWN("waiting to check whether the data has diverged: %s"),
     WAIT_FOR_LEADER_CHECKPOINT("waiting for the checkpoint of %s before pg_rewind"),
     WAIT_TO_LEAVE_SYNC_KEY(
-            "not changing the data yet: waiting for the leader to remove this member from /sync"),
+            "not changing the data yet: waiting until the leader no longer counts this member as a synchronous standby"),
     REWIND("running pg_rewind: %s"),
     REWIND_FAILED("pg_rewind failed and will be retried: %s"),
     HALF_REWOUND(
@@ -137,12 +137,12 @@ public enum Rule {
     NO_RACE_WHILE_HUNG("skipping the leader race: PostgreSQL accepts no new connections"),
     NOT_IN_FAILSAFE("skipping the leader race: this member is not in the failsafe list"),
     PROMISE_MAY_RUN(
-            "skipping the leader race: this member may have given failsafe consent to a primary before it restarted"),
+            "skipping the leader race: before it restarted, this member may have allowed a primary to go on without the DCS"),
     NOT_SYNCHRONOUS("skipping the leader race: only synchronous standbys may be promoted: %s"),
     RACE_BACKOFF("wal position moved since last heart beat loop: %s s until the leader race"),
-    STOP_RECEIVER("stopping the WAL receiver to make the WAL position final"),
+    STOP_RECEIVER("stopping the WAL receiver, so that the standbys can compare how much WAL they have"),
     RECEIVER_STOPS("waiting for the WAL receiver to stop"),
-    POSITION_IS_FINAL("the WAL receiver has stopped: the WAL position is final"),
+    POSITION_IS_FINAL("the WAL receiver has stopped: ready to compare WAL positions with the other standbys"),
     ASK_PEERS("requesting the WAL positions of %s"),
     ASK_CANDIDATE("checking the requested candidate %s"),
     CANDIDATE_GOES_FIRST("waiting for the requested candidate %s to take over"),
@@ -153,7 +153,7 @@ public enum Rule {
             "not promoting without the votes of %s of the %s failsafe members, because a primary may be running with majority consent; if they are permanently lost, turn failsafe_mode off and request a failover to a remaining member"),
     FAILSAFE_LIST_CHANGED(
             "releasing the leader lease: the failsafe list may have changed since the lease was requested"),
-    POSITIONS_NOT_FINAL("waiting for the final WAL positions of the other members"),
+    POSITIONS_NOT_FINAL("waiting for the other standbys to stop receiving WAL and report their positions"),
     WAIT_FOR_LIVE_PEERS("waiting for the WAL position of %s, which may be ahead"),
     WAIT_FOR_MEMBER_AHEAD(
             "not promoting yet, because more WAL than maximum_lag_on_failover would be lost: %s"),
@@ -162,7 +162,7 @@ public enum Rule {
             "not promoting: the DCS is empty or older than the data, and %s may lead elsewhere or have commits that this member lacks; start them and let them lead, or make sure that they are off and give up what they have beyond %s with tamadactl failover"),
     TWO_BRANCHES(
             "not promoting: this member and %s are on different branches, and both may have acknowledged commits"),
-    WIN_RACE("acquiring the leader lease as the healthiest member"),
+    WIN_RACE("won the leader race: acquiring the leader key"),
     LOST_RACE("failed to acquire the leader lease: checking for a new leader"),
     NOT_THE_HEALTHIEST("following a different leader because i am not the healthiest node: %s"),
 
@@ -172,7 +172,7 @@ public enum Rule {
     NO_PROMOTION_WITHOUT_WATCHDOG("not promoting self because watchdog could not be activated"),
     LEASE_TOO_SHORT_TO_PROMOTE(
             "postponing promotion until the lease is renewed: it expires in %s ms"),
-    RESERVE_TIMELINE("reserving timeline %s before promotion"),
+    RESERVE_TIMELINE("recording in the DCS that the promotion will begin timeline %s"),
     WITHDRAW_TIMELINE("withdrawing the reservation of timeline %s, which was not used"),
     TIMELINE_NOT_RESERVED(
             "postponing promotion because the timeline could not be reserved in the DCS"),
@@ -219,9 +219,9 @@ public enum Rule {
     SYNC_KEY(Topic.SYNCHRONOUS_REPLICATION, "publishing synchronous standbys %s with quorum %s"),
     SYNC_KEY_VOID("removing all synchronous standbys from the DCS: %s"),
     SYNC_NAMES("setting synchronous_standby_names to '%s'"),
-    SYNC_OFF("synchronous replication is off: removing the sync key"),
+    SYNC_OFF("synchronous replication is off: removing the list of synchronous standbys from the DCS"),
     SYNC_NAMES_OFF("synchronous replication is off: clearing synchronous_standby_names"),
-    SYNC_KEY_BEFORE_PROMOTION("updating the sync key before promotion"),
+    SYNC_KEY_BEFORE_PROMOTION("recording the new synchronous standbys in the DCS before promotion"),
     SYNC_NAMES_BEFORE_PROMOTION("setting synchronous_standby_names to '%s' before promotion"),
     SYNC_NAMES_NOT_SET(
             "promotion cancelled, releasing the leader key: failed to set synchronous_standby_names: %s"),

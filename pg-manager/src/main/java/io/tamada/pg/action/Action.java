@@ -8,7 +8,7 @@ public enum Action {
     // Processes that have lost their parent.
     KILL_ORPHANED_PROGRAMS(
             InPause.ALLOWED,
-            "kill programs that write to the data",
+            "kill leftover programs that still write to the data directory",
             "the data is about to be replaced, and they have outlived an earlier agent"),
     KILL_STALLED_REWIND(
             InPause.ALLOWED,
@@ -18,7 +18,7 @@ public enum Action {
     // The data directory.
     DELETE_DATA(
             InPause.ALLOWED,
-            "empty directories",
+            "delete the old data before it is created anew",
             "a clone replaces the data, or a recorded clone or bootstrap has not finished"),
     SET_BOOTSTRAP_ASIDE(
             InPause.ALLOWED,
@@ -30,19 +30,19 @@ public enum Action {
             "they are in the way of a requested clone, or the directory of an interrupted one has a control file"),
     DELETE_COPIED_SLOTS(
             InPause.ALLOWED,
-            "delete slots",
+            "delete the replication slots that pg_rewind has copied",
             "pg_rewind has copied them from the source, before PostgreSQL 11"),
     DELETE_UNCONFIRMED_WAL(
             InPause.ALLOWED,
-            "delete saved WAL",
+            "delete saved WAL of commits that probably no client saw acknowledged",
             "its commits were probably never acknowledged, and newer WAL or a repair needs the room"),
     ERASE_ABANDONED_WAL(
             InPause.ALLOWED,
-            "erase abandoned WAL",
+            "clean up WAL that pg_rewind has left over, which the database no longer uses",
             "a rewind has left segments that go on past the fork point"),
     MOVE_VERSION(
             InPause.ALLOWED,
-            "move the data of a version",
+            "move a data directory for a major upgrade",
             "a major upgrade exchanges the versions, is rolled back, or ends without deleting the old one"),
     DELETE_OLD_VERSION(
             InPause.ALLOWED,
@@ -84,7 +84,7 @@ public enum Action {
             "a rewind or a clone is about to replace the WAL that it reads, and the agent has archived or copied that WAL"),
     DISCARD_UNAUTHORIZED_WAL(
             InPause.ALLOWED,
-            "leave WAL out of the archive",
+            "leave WAL of an unauthorized promotion out of the archive",
             "it was written after a promotion without the lease, and the data is about to be replaced"),
 
     // Replication.
@@ -106,7 +106,7 @@ public enum Action {
             "the slot retains no WAL and can hold up logical consumers, so a new one replaces it"),
     CANCEL_COMMIT_WAITS(
             InPause.ALLOWED,
-            "cancel the synchronous waits of sessions",
+            "release commits that wait for a standby that is no longer required",
             "no synchronous standby is required any more, but a checkpoint delays that change"),
 
     // Stops and promotions.
@@ -129,13 +129,13 @@ public enum Action {
     KILL_SERVER(InPause.ALLOWED, "kill the server", "an immediate shutdown has timed out"),
     END_REPLAY_BLOCKERS(
             InPause.ALLOWED,
-            "end sessions of a standby",
+            "end sessions that hold up WAL replay on a standby",
             "replay waits for their queries, and commits or a promotion wait for replay"),
 
     // The configuration.
     START_WITH_PREVIOUS_VALUES(
             InPause.ALLOWED,
-            "start PostgreSQL with previous values",
+            "start PostgreSQL with the last parameters that worked",
             "it has failed twice with the same error on parameters that have never been in effect");
 
     /// What a pause of the cluster means for an action.
