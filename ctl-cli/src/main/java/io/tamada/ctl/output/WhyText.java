@@ -52,12 +52,13 @@ public record WhyText(
                                     TimeText.seconds(abandoned.at(), now.getZone()),
                                     firstLine(abandoned.decision())));
         }
-        lines.addAll(Footer.verdict(health, now));
+        List<String> verdict = Footer.verdict(health, now);
+        lines.add(verdict.getFirst());
+        lines.addAll(reasons(_ -> true).stream().limit(ALARMS_MAX).toList());
+        lines.addAll(verdict.subList(1, verdict.size()));
         if (view.settings().paused()) {
             lines.add("Maintenance mode: on");
         }
-        lines.addAll(reasons(_ -> true).stream().limit(ALARMS_MAX).toList());
-
         return lines;
     }
 

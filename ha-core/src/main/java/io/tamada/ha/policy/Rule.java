@@ -41,11 +41,13 @@ public enum Rule {
             "released the leader key: the local system identifier does not match the cluster"),
     PRIMARY_FIRST(
             "the DCS has no initialize key and this member is a standby: start the agent on the primary first"),
-    ASK_RECORDS("the DCS may be outdated: asking %s for the last state of the cluster that they have seen"),
+    ASK_RECORDS(
+            "the DCS may be outdated: asking %s for the last state of the cluster that they have seen"),
     ASK_MEMBERS("the DCS is older than what this member knows: requesting the status of %s"),
     ASK_UPSTREAM("the DCS is empty: checking whether the last upstream %s is in service"),
     REPLACE_OLD_CONFIG("the DCS has gone back to an earlier configuration: writing the latest one"),
-    READ_WAL_END("checking that the data directory is not older than what this member has written before"),
+    READ_WAL_END(
+            "checking that the data directory is not older than what this member has written before"),
     MEMBERS_IN_OTHER_DCS("skipping the leader race: this DCS is outdated, and %s may use another"),
     LEADER_IN_OTHER_DCS("skipping the leader race: this DCS is outdated, and %s leads in another"),
     DELETE_LEFTOVER_KEY("deleting the key /%s of a previous cluster with this name"),
@@ -140,9 +142,11 @@ public enum Rule {
             "skipping the leader race: before it restarted, this member may have allowed a primary to go on without the DCS"),
     NOT_SYNCHRONOUS("skipping the leader race: only synchronous standbys may be promoted: %s"),
     RACE_BACKOFF("wal position moved since last heart beat loop: %s s until the leader race"),
-    STOP_RECEIVER("stopping the WAL receiver, so that the standbys can compare how much WAL they have"),
+    STOP_RECEIVER(
+            "stopping the WAL receiver, so that the standbys can compare how much WAL they have"),
     RECEIVER_STOPS("waiting for the WAL receiver to stop"),
-    POSITION_IS_FINAL("the WAL receiver has stopped: ready to compare WAL positions with the other standbys"),
+    POSITION_IS_FINAL(
+            "the WAL receiver has stopped: ready to compare WAL positions with the other standbys"),
     ASK_PEERS("requesting the WAL positions of %s"),
     ASK_CANDIDATE("checking the requested candidate %s"),
     CANDIDATE_GOES_FIRST("waiting for the requested candidate %s to take over"),
@@ -153,7 +157,8 @@ public enum Rule {
             "not promoting without the votes of %s of the %s failsafe members, because a primary may be running with majority consent; if they are permanently lost, turn failsafe_mode off and request a failover to a remaining member"),
     FAILSAFE_LIST_CHANGED(
             "releasing the leader lease: the failsafe list may have changed since the lease was requested"),
-    POSITIONS_NOT_FINAL("waiting for the other standbys to stop receiving WAL and report their positions"),
+    POSITIONS_NOT_FINAL(
+            "waiting for the other standbys to stop receiving WAL and report their positions"),
     WAIT_FOR_LIVE_PEERS("waiting for the WAL position of %s, which may be ahead"),
     WAIT_FOR_MEMBER_AHEAD(
             "not promoting yet, because more WAL than maximum_lag_on_failover would be lost: %s"),
@@ -219,7 +224,8 @@ public enum Rule {
     SYNC_KEY(Topic.SYNCHRONOUS_REPLICATION, "publishing synchronous standbys %s with quorum %s"),
     SYNC_KEY_VOID("removing all synchronous standbys from the DCS: %s"),
     SYNC_NAMES("setting synchronous_standby_names to '%s'"),
-    SYNC_OFF("synchronous replication is off: removing the list of synchronous standbys from the DCS"),
+    SYNC_OFF(
+            "synchronous replication is off: removing the list of synchronous standbys from the DCS"),
     SYNC_NAMES_OFF("synchronous replication is off: clearing synchronous_standby_names"),
     SYNC_KEY_BEFORE_PROMOTION("recording the new synchronous standbys in the DCS before promotion"),
     SYNC_NAMES_BEFORE_PROMOTION("setting synchronous_standby_names to '%s' before promotion"),

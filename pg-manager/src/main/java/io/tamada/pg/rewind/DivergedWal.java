@@ -29,7 +29,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +46,9 @@ public final class DivergedWal {
 
     private volatile ClusterStatus cluster = ClusterStatus.UNKNOWN;
     private volatile Lineage lineage = Lineage.UNKNOWN;
-    private volatile List<Path> lost = List.of();
+
+    /// The number of lost commits in each directory with saved WAL.
+    private volatile Map<Path, Long> lost = Map.of();
 
     private final Supplier<ServerSettings> settings;
     private final DataStore store;
@@ -85,17 +89,31 @@ public final class DivergedWal {
     /// @param own the lineage of the local data
     public void update(Lineage own) {
         lineage = own;
-        job.poll(LOOK_EVERY, () -> lost = new SavedWal(settings.get(), store).lost());
+        job.poll(LOOK_EVERY, () -> findLost(new SavedWal(settings.get(), store)));
+    }
+
+    /// A list can be long, so it is counted only once.
+    private void findLost(SavedWal saved) throws IOException {
+        Map<Path, Long> found = new TreeMap<>();
+        for (Path directory : saved.lost()) {
+            Long known = lost.get(directory);
+            found.put(directory, known != null ? known : SavedWal.count(directory));
+        }
+        lost = found;
     }
 
     public List<Problem> problems() {
-        return lost.stream()
-                .map(directory ->
+        return lost.entrySet().stream()
+                .map(saved ->
                         ServerAlarms.COMMITS_LOST.problem(
-                                "the cluster has lost commits that clients may have seen acknowledged, and their WAL is saved in "
-                                        + directory,
+                                "the cluster has lost %s that clients may have seen acknowledged, and their WAL is saved in %s"
+                                        .formatted(commits(saved.getValue()), saved.getKey()),
                                 "see transactions.txt there, recover what you need, and then move or delete that directory"))
                 .toList();
+    }
+
+    private static String commits(long count) {
+        return count == 0 ? "commits" : count == 1 ? "1 commit" : count + " commits";
     }
 
     /// Finds the commits of the stopped server that the source lacks, logs them and saves them.
@@ -310,7 +328,7 @@ public final class DivergedWal {
             sentence += "; their WAL is not saved: " + Errors.text(e);
         }
         LOG.log(acknowledged ? System.Logger.Level.WARNING : System.Logger.Level.INFO, sentence);
-        lost = saved.lost();
+        findLost(saved);
         return sentence;
     }
 }

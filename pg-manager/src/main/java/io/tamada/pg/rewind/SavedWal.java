@@ -13,6 +13,7 @@ import io.tamada.pg.os.OwnUser;
 import io.tamada.pg.os.TreeFlush;
 import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -67,6 +68,15 @@ final class SavedWal {
         this.settings = settings;
         this.store = store;
         data = store.directory();
+    }
+
+    /// Returns how many commits are listed in a directory of [#lost]; 0 if its list is unreadable.
+    static long count(Path directory) {
+        try (Stream<String> lines = Files.lines(directory.resolve(LIST))) {
+            return lines.skip(1).takeWhile(line -> !line.isEmpty()).count();
+        } catch (IOException | UncheckedIOException _) {
+            return 0;
+        }
     }
 
     /// Returns the directories with commits that clients may have seen acknowledged.

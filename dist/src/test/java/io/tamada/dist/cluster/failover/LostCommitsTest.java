@@ -26,6 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 class LostCommitsTest {
     private static final String INSERT = "INSERT INTO written VALUES (1)";
 
+    /// A promotion waits while this file exists.
+    private static final String HOLD = "hold";
+
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
@@ -36,7 +39,8 @@ class LostCommitsTest {
         Member former = cluster.awaitPrimary();
         holdBackWal(former);
         former.query(INSERT);
-        Member next = failOver(cluster, former);
+        Member next =
+                failOver(cluster, former, folder, "whether commits were lost is unknown until");
 
         Verdicts.await(next, State.DEGRADED, "data_diverged");
         Eventually.await("queries", () -> former.rest().status("/health") == 200);
@@ -50,6 +54,9 @@ class LostCommitsTest {
         Eventually.await("reads", () -> former.rest().status("/replica") == 200);
         Verdicts.await(next, State.DEGRADED, "commits_lost");
         assertThat(saved(former)).singleElement().asString().endsWith(".lost");
+        assertThat(cluster.ctl("list"))
+                .containsPattern("took over from " + former.name() + " at .* has lost \\d+ commit")
+                .contains(saved(former).getFirst().toString());
     }
 
     @Test
@@ -74,7 +81,7 @@ class LostCommitsTest {
                         former.query(
                                         "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
                                 .equals("1"));
-        failOver(cluster, former);
+        failOver(cluster, former, folder, "no commits were lost.");
         client.join();
 
         assertThat(Verdicts.awaitRecovery(cluster).toString()).doesNotContain("commits_lost");
@@ -94,7 +101,7 @@ class LostCommitsTest {
                     "SELECT pid FROM pg_stat_activity WHERE backend_type = '" + process + "'");
         }
         former.query(INSERT);
-        Member next = failOver(cluster, former);
+        Member next = failOver(cluster, former, folder, "no commits were lost.");
 
         Verdicts.awaitRecovery(cluster);
         next.query(INSERT);
@@ -109,6 +116,9 @@ class LostCommitsTest {
                 .members(2)
                 .dcs(Dcs.etcd(clusters.etcd(folder).port()))
                 .dynamic(dynamic)
+                .settings(
+                        "postgresql: {pre_promote: \"sh -c 'while test -e %s; do sleep 0.1; done'\"}"
+                                .formatted(folder.resolve(HOLD)))
                 .start();
     }
 
@@ -120,9 +130,33 @@ class LostCommitsTest {
         Freezer.freeze(ProcessHandle.of(Long.parseLong(member.query(pidQuery))).orElseThrow());
     }
 
-    private static Member failOver(Cluster cluster, Member former) throws IOException {
+    /// Also checks what an operator is told during the failover and after it.
+    private static Member failOver(Cluster cluster, Member former, Path folder, String commits)
+            throws Exception {
+        Path hold = Files.createFile(folder.resolve(HOLD));
         former.killHost();
+        Eventually.await(
+                "the failover is shown",
+                Cluster.TIMEOUT,
+                () -> {
+                    String list = cluster.ctl("list");
+                    assertThat(list)
+                            .contains("Health: failing over.", "No action is needed.")
+                            .doesNotContain("tamadactl failover");
+                    return true;
+                });
+        Files.delete(hold);
         Member next = cluster.awaitPrimaryAmong(cluster.membersExcept(former));
+        Verdicts.await(next, State.DEGRADED, "member_missing");
+        assertThat(next.rest().json("/verdict").at("message").text()).contains(commits);
+        for (String command : List.of("list", "why")) {
+            assertThat(cluster.ctl(command))
+                    .containsPattern(
+                            "Health: degraded. %s is missing since .* %s took over at .*; writes were stopped for \\d+ s"
+                                    .formatted(former.name(), next.name()))
+                    .contains(commits);
+        }
+        Eventually.await("the history", () -> cluster.ctl("history").contains("| failover "));
         former.start();
         return next;
     }

@@ -176,7 +176,9 @@ class RehearsalTest {
                     primary, State.UNAVAILABLE, "commits_blocked", "connect_address_unusable");
             paste(
                     standbys.getFirst(),
-                    awaitOneAlarm(standbys.getFirst(), "firewall of " + primary));
+                    awaitOneAlarm(
+                            standbys.getFirst(),
+                            "firewall of " + primary + "; if it stays cut off"));
             cluster.awaitPrimaryAmong(standbys);
             writes.awaitMore(3);
             assertThat(writes.lost()).isEmpty();

@@ -145,7 +145,7 @@ class MistakesTest {
 
         change(primary, "postgresql: {remove_data_directory_on_rewind_failure: true}");
         Verdicts.awaitRecovery(cluster);
-        areTold(Map.of(primary, List.of("has lost commits", "transactions.txt")));
+        areTold(Map.of(primary, List.of("the cluster has lost", "transactions.txt")));
 
         Files.move(Path.of(primary.data() + ".diverged"), folder.resolve("examined"));
         allIsWell();

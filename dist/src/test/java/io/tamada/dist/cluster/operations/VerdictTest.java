@@ -65,7 +65,7 @@ class VerdictTest {
         assertThat(cluster.ctl("list"))
                 .contains(
                         "Health: degraded, 1 of 2 members healthy", standby.name() + ": is missing")
-                .doesNotContain("| " + standby.name());
+                .containsPattern("\\| " + standby.name() + " .*\\| missing");
         assertThat(primary.rest().get("/metrics").body())
                 .containsPattern("tamada_cluster_health\\{[^}]*} 1\\n");
 
