@@ -32,6 +32,7 @@ module io.tamada.pg {
     exports io.tamada.pg.action to
             io.tamada.simulator;
     exports io.tamada.pg.archive to
+            io.tamada.node,
             io.tamada.simulator;
     exports io.tamada.pg.replication to
             io.tamada.simulator;

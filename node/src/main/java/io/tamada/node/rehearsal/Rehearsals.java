@@ -18,7 +18,7 @@ import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
-import io.tamada.pg.source.ArchiveAccess;
+import io.tamada.pg.archive.ArchiveAccess;
 import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;

@@ -380,8 +380,7 @@ public final class Sql {
         return "28P01".equals(e.getSQLState())
                 || Stream.of("password", "LDAP", "PAM", "RADIUS")
                         .anyMatch(method ->
-                                String.valueOf(e.getMessage())
-                                        .contains(method + " authentication failed"));
+                                Errors.text(e).contains(method + " authentication failed"));
     }
 
     public static String literal(String text) {

@@ -17,7 +17,6 @@ import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.guard.Leases;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.source.ArchiveAccess;
 import io.tamada.testkit.internal.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;

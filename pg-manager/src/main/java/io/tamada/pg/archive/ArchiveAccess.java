@@ -1,11 +1,10 @@
-package io.tamada.pg.source;
+package io.tamada.pg.archive;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.archive.Archive;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandResult;
@@ -75,7 +74,7 @@ public final class ArchiveAccess implements AutoCloseable {
                     record(
                             now,
                             segment,
-                            Archive.tryRestore(
+                            ArchiveCommands.tryRestore(
                                     new DataDirectory(settings.dataDir),
                                     command,
                                     segment,
