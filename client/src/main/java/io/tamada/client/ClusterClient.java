@@ -21,6 +21,8 @@ import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.MemberReport;
+import io.tamada.dcs.plan.Candidate;
+import io.tamada.dcs.plan.internal.Candidates;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ConfigDocument;
@@ -303,7 +305,7 @@ public final class ClusterClient implements AutoCloseable {
 
     /// Returns the operations in their two-step form.
     public Operations prepare() {
-        return new Operations(this::call);
+        return new Operations(this::call, true);
     }
 
     /// Performs a switchover, which loses no commits. Waits for the result unless it is scheduled.
@@ -327,7 +329,15 @@ public final class ClusterClient implements AutoCloseable {
         return perform(Operations::cancelSwitchover);
     }
 
-    /// Promotes a member, with or without a leader. Commits that it has not received are lost.
+    /// Asks the members, and returns those that could replace the leader, best first, with what a
+    /// failover to each would lose.
+    public List<Candidate> candidates() {
+        ClusterAccess access = callOnCluster();
+        return new Candidates(access.survey(access.dcs().read(), _ -> true)).all();
+    }
+
+    /// Promotes a member, with or without a leader. Commits that it has not received are lost, so
+    /// choose it from [#candidates()].
     public OperationResult failover(String candidate) {
         return performOn((prepared, seen) -> prepared.failover(seen, candidate));
     }
@@ -483,7 +493,7 @@ public final class ClusterClient implements AutoCloseable {
     public OperationResult reinitialize(String member, boolean wait) {
         return checked(access -> {
             Operation<?> clone =
-                    new Operations(() -> access)
+                    new Operations(() -> access, false)
                             .reinitialize(List.of(access.member(member)), ReinitRequest.DEFAULT);
             return wait ? clone.completed() : clone.requested();
         });
@@ -532,7 +542,7 @@ public final class ClusterClient implements AutoCloseable {
                         new MajorUpgrade(access)
                                 .rejoin(options)
                                 .orElseGet(() ->
-                                        new Operations(() -> access)
+                                        new Operations(() -> access, false)
                                                 .upgrade(options)
                                                 .completed())));
     }
@@ -565,7 +575,8 @@ public final class ClusterClient implements AutoCloseable {
 
     /// Prepares and runs an operation within one timeout.
     private OperationResult perform(Function<Operations, Operation<?>> preparation) {
-        return checked(access -> preparation.apply(new Operations(() -> access)).completed());
+        return checked(
+                access -> preparation.apply(new Operations(() -> access, false)).completed());
     }
 
     /// The same for an operation that starts from the current state.
@@ -574,7 +585,7 @@ public final class ClusterClient implements AutoCloseable {
         return checked(access ->
                 preparation
                         .apply(
-                                new Operations(() -> access),
+                                new Operations(() -> access, false),
                                 new ClusterSnapshot(access.dcs().read()))
                         .completed());
     }

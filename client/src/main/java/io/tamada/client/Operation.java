@@ -2,8 +2,12 @@ package io.tamada.client;
 
 import io.tamada.client.internal.CallLimit;
 import io.tamada.client.internal.ClusterAccess;
+import io.tamada.client.internal.Refusal;
 import io.tamada.client.internal.Results;
+import io.tamada.dcs.plan.Consequence;
+import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.ha.model.internal.Errors;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +27,8 @@ public final class Operation<P> {
     private boolean repeatable;
     private boolean alreadyDone;
     private @Nullable OperationResult started;
+    private Plan.Ready confirmed = new Plan.Ready(List.of(), List.of());
+    private @Nullable Supplier<Plan> planAgain;
 
     Operation(ClusterAccess access, P plan, Supplier<OperationResult> request) {
         this.limit = access.dcs().limit();
@@ -49,6 +55,28 @@ public final class Operation<P> {
         return this;
     }
 
+    /// @param now plans the operation on the state of that moment
+    /// @throws ClientException.InvalidRequest if the first plan is a refusal
+    Operation<P> planned(Plan first, Supplier<Plan> now) {
+        confirmed = Refusal.requireReady(first);
+        planAgain = now;
+        return this;
+    }
+
+    /// Returns what a switchover, failover, restart or reinitialization would cost. If it has a
+    /// further cost by the time of [#start()] or [#run()], or is no longer possible, nothing is
+    /// changed, and the result has [Reason#CONFLICT]. Prepare it again then.
+    public List<Consequence> consequences() {
+        return confirmed.consequences();
+    }
+
+    /// Lets the operation run even if its [#consequences()] have changed, for a caller that asks
+    /// nobody.
+    public Operation<P> force() {
+        planAgain = null;
+        return this;
+    }
+
     /// Returns what the operation would do, or the state that it was validated against.
     public P plan() {
         return plan;
@@ -63,14 +91,25 @@ public final class Operation<P> {
     /// Makes the request. Most operations have ended when it returns; [Operations] names those that
     /// go on. A second call returns the same result.
     public OperationResult start() {
-        limit.restart();
+        begin();
         return requested();
     }
 
     /// Makes the request unless that has been done, and waits until the operation has ended.
     public OperationResult run() {
-        limit.restart();
+        begin();
         return completed();
+    }
+
+    private void begin() {
+        limit.restart();
+        if (started == null
+                && planAgain != null
+                && !(planAgain.get() instanceof Plan.Ready now
+                        && now.isCoveredBy(confirmed.token()))) {
+            started = Results.refused(Reason.CONFLICT, Plan.CHANGED);
+            wait = UnaryOperator.identity();
+        }
     }
 
     /// Like [#start()], within the time of the call that has prepared the operation.

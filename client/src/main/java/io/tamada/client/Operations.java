@@ -16,13 +16,20 @@ import io.tamada.client.internal.config.ConfigEdit;
 import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.dcs.config.ConfigPlan;
 import io.tamada.dcs.health.internal.RestartOrder;
+import io.tamada.dcs.plan.internal.ClusterPlans;
+import io.tamada.dcs.plan.internal.LeaderChangePlan;
+import io.tamada.dcs.plan.internal.MemberPlans;
+import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -46,8 +53,12 @@ public final class Operations {
     /// For the servers and keys of the DCS, which can be there without a cluster.
     private final Supplier<ClusterAccess> dcsCalls;
 
+    private final boolean shown;
+
     /// @param calls gives the context of a call, with its timeout
-    Operations(Supplier<ClusterAccess> calls) {
+    /// @param shown whether anybody sees the plans; otherwise the members are not asked for them
+    Operations(Supplier<ClusterAccess> calls, boolean shown) {
+        this.shown = shown;
         dcsCalls = calls;
         this.calls =
                 () -> {
@@ -66,11 +77,7 @@ public final class Operations {
             change.requireSameLeader();
             return Operation.already(access, seen, change.leadsAlready());
         }
-        change.validate(request);
-        return new Operation<>(access, seen, () -> change.request(request))
-                .then(sent ->
-                        request.at() == null ? change.await(sent, change.named(request)) : sent)
-                .repeatable(request.at() != null || change.named(request) != null);
+        return changeLeader(change, seen, change.toStore(request));
     }
 
     /// Prepares a failover to a member of this snapshot. [Operation#start()] does not wait if the
@@ -82,10 +89,29 @@ public final class Operations {
             change.requireSameLeader();
             return Operation.already(access, seen, change.leadsAlready());
         }
-        change.requireCandidate("failover", candidate);
-        return new Operation<>(access, seen, () -> change.failover(candidate))
-                .then(sent -> change.await(sent, candidate))
-                .repeatable(true);
+        return changeLeader(
+                change, seen, new FailoverRequest.Failover(ClusterAccess.name(candidate)));
+    }
+
+    private Operation<ClusterSnapshot> changeLeader(
+            LeaderChange change, ClusterSnapshot seen, FailoverRequest request) {
+        ClusterAccess access = change.access();
+        // Whether a switchover is possible depends on the leader's release.
+        Predicate<MemberName> asked =
+                name ->
+                        shown
+                                || (request instanceof FailoverRequest.Switchover s
+                                        && s.leader().equals(name));
+        Function<GroupView, Plan> plan =
+                view -> new LeaderChangePlan(access.survey(view, asked), request, false).plan();
+        Plan first = plan.apply(change.view());
+        OperationResult relayed = LeaderChange.relayed(first);
+        return relayed != null
+                ? new Operation<>(access, seen, () -> relayed)
+                : new Operation<>(access, seen, () -> change.send(request))
+                        .planned(first, () -> plan.apply(access.dcs().read()))
+                        .then(sent -> change.await(sent, request))
+                        .repeatable(request.isScheduled() || request.target() != null);
     }
 
     /// Prepares the cancellation of a scheduled switchover.
@@ -94,7 +120,7 @@ public final class Operations {
         GroupView view = access.dcs().read();
         ClusterSnapshot seen = new ClusterSnapshot(view);
         LeaderChange change = new LeaderChange(access, view);
-        return change.hasScheduled()
+        return ClusterPlans.hasScheduledSwitchover(view.view())
                 ? new Operation<>(access, seen, change::cancel).repeatable(true)
                 : Operation.already(access, seen, "No pending scheduled switchover");
     }
@@ -174,16 +200,23 @@ public final class Operations {
         MemberOperations members = new MemberOperations(access);
         MemberOperations.RestartCall call = members.request(restart.options, restart.startTimeout);
         List<GroupView> groups = seen.stream().map(ClusterSnapshot::fromDcs).toList();
-        if (restart.options.at() != null) {
-            List<MemberStatus> all =
-                    groups.stream()
-                            .flatMap(group -> group.members().stream())
-                            .filter(chosen)
-                            .toList();
+        boolean scheduled = restart.options.at() != null;
+        List<MemberStatus> all =
+                groups.stream().flatMap(group -> group.members().stream()).filter(chosen).toList();
+        Function<List<GroupView>, Plan> plan =
+                now ->
+                        access.plan(
+                                now,
+                                all,
+                                _ -> shown,
+                                (facts, names) -> MemberPlans.restart(facts, names, scheduled));
+        Supplier<Plan> planAgain = () -> plan.apply(access.dcs().readAll());
+        if (scheduled) {
             return new Operation<>(
                             access,
                             all,
                             () -> members.schedule(all, call, restart.replacesScheduled))
+                    .planned(plan.apply(groups), planAgain)
                     .repeatable(true);
         }
         boolean pendingOnly = restart.options.pendingOnly();
@@ -196,6 +229,7 @@ public final class Operations {
                         access,
                         order.stream().map(RestartOrder::member).toList(),
                         () -> members.restartInOrder(order, call))
+                .planned(plan.apply(groups), planAgain)
                 .then(result ->
                         pendingOnly && result.isSuccess()
                                 ? Results.worse(wait.result(), result)
@@ -227,6 +261,13 @@ public final class Operations {
         ClusterAccess access = calls.get();
         List<MemberStatus> chosen = List.copyOf(standbys);
         Reinitialization reinitialization = new Reinitialization(access);
+        Supplier<Plan> plan =
+                () ->
+                        access.plan(
+                                access.dcs().readAll(),
+                                chosen,
+                                _ -> shown,
+                                MemberPlans::reinitialize);
         return new Operation<>(
                         access,
                         chosen,
@@ -243,6 +284,7 @@ public final class Operations {
                             }
                             return worst;
                         })
+                .planned(plan.get(), plan)
                 .then(requested -> {
                     OperationResult ended = reinitialization.await();
                     return requested.isSuccess()

@@ -68,7 +68,13 @@ class ExitCodeTest {
     @CsvSource({"pg1, 0", "pg0, 3"})
     void aRequestThroughTheDcsEndsWithItsResult(String leader, int code) {
         bench.members.close();
-        bench.whileWaiting(5, () -> bench.key("leader", leader).key("failover", ""));
+        String serving = "{\"state\":\"running\",\"role\":\"primary\"}";
+        bench.whileWaiting(
+                5,
+                () ->
+                        bench.key("leader", leader)
+                                .key("members/" + leader, serving)
+                                .key("failover", ""));
         assertThat(bench.run("failover --force --candidate pg1").code()).isEqualTo(code);
     }
 

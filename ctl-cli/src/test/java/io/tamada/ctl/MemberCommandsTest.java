@@ -74,7 +74,7 @@ class MemberCommandsTest {
                         "restart batman pg1 --force --pending --pg-version 15.9 --timeout 30"
                                 + " --scheduled 2050-01-01T12:00+02");
         assertThat(ran.out()).endsWith("Success: restart scheduled on member pg1\n");
-        assertThat(bench.members.requests())
+        assertThat(bench.members.commands())
                 .containsExactly(
                         "DELETE /restart",
                         "POST /restart {\"restart_pending\": true, \"postgres_version\": \"15.9\","
@@ -263,7 +263,7 @@ class MemberCommandsTest {
     @Test
     void reinitAsksWhichMember() {
         Golden.check("reinit-dialogue", bench.run("reinit batman", "pg1", "y").out());
-        assertThat(bench.members.requests())
+        assertThat(bench.members.commands())
                 .containsExactly("POST /reinitialize {\"force\": false, \"from_leader\": false}");
     }
 

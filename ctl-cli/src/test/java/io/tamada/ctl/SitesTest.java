@@ -63,7 +63,7 @@ class SitesTest {
         Bench.Ran ran = bench.run("switchover --site west", "", answer, "", "y");
 
         assertThat(ran.out()).contains("Candidate ['pg2']");
-        assertThat(bench.members.requests())
+        assertThat(bench.members.commands())
                 .singleElement()
                 .asString()
                 .contains("\"%s\": \"%s\"".formatted(field, value));
@@ -78,11 +78,11 @@ class SitesTest {
         "switchover --site north --force, in site north",
         "failover --site north, in site north"
     })
-    void aTargetThatDoesNotFitTheSiteIsRefusedBeforeAnyRequest(String command, String error) {
+    void aTargetThatDoesNotFitTheSiteIsRefusedBeforeAnyCommand(String command, String error) {
         Bench.Ran ran = bench.run(command, "pg1", "", "y");
 
         assertThat(ran.code()).isEqualTo(1);
         assertThat(ran.err()).contains(error);
-        assertThat(bench.members.requests()).isEmpty();
+        assertThat(bench.members.commands()).isEmpty();
     }
 }

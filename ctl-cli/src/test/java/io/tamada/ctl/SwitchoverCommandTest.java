@@ -33,7 +33,7 @@ class SwitchoverCommandTest {
         Bench.Ran ran = bench.run("switchover", "", "pg1", "", "y");
         Golden.check("switchover-dialogue", ran.out());
         assertThat(ran.code()).isZero();
-        assertThat(bench.members.requests())
+        assertThat(bench.members.commands())
                 .containsExactly("POST /switchover {\"candidate\": \"pg1\", \"leader\": \"pg0\"}");
     }
 
@@ -42,7 +42,7 @@ class SwitchoverCommandTest {
         Bench.Ran ran = bench.run("switchover batman --force");
         assertThat(ran.out())
                 .contains("2026-11-23 18:00:00.00000 Successfully switched over to \"pg1\"\n");
-        assertThat(bench.members.requests())
+        assertThat(bench.members.commands())
                 .containsExactly("POST /switchover {\"leader\": \"pg0\"}");
     }
 
@@ -73,7 +73,7 @@ class SwitchoverCommandTest {
                         "members/pg1",
                         "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\",\"timeline\":1}");
         Bench.Ran ran = bench.run("switchover --dry-run --candidate pg1");
-        assertThat(ran.out()).contains("problem  pg1: receives no WAL\n");
+        assertThat(ran.out()).contains("The leader would refuse it now: pg1 receives no WAL");
         assertThat(ran.err())
                 .isEqualTo("Error: The switchover would be refused; nothing was changed\n");
         assertThat(ran.code()).isEqualTo(1);
@@ -89,7 +89,7 @@ class SwitchoverCommandTest {
                         """);
         Bench.Ran ran = bench.run("switchover --dry-run --candidate pg1");
         assertThat(ran.out())
-                .contains("warning  pg2: no PgBouncer; clients of that PgBouncer may see errors");
+                .contains("pg2: no PgBouncer; clients of that PgBouncer may see errors");
         assertThat(ran.code()).isZero();
     }
 
@@ -97,7 +97,7 @@ class SwitchoverCommandTest {
     void aBoundedGapIsPartOfTheRequest() {
         answersAs(",\"tamada\":{\"version\":\"1.0\"}");
         bench.run("switchover --force --max-gap 5s");
-        assertThat(bench.members.requests())
+        assertThat(bench.members.commands())
                 .contains("POST /switchover {\"leader\": \"pg0\", \"max_gap\": 5}");
     }
 
@@ -107,8 +107,8 @@ class SwitchoverCommandTest {
         Bench.Ran ran = bench.run("switchover --force --max-gap 5s");
         assertThat(ran.err())
                 .isEqualTo(
-                        "Error: --max-gap: the leader pg0 runs Patroni 4.1.4, which does not support it\n");
-        assertThat(bench.members.requests()).containsExactly("GET /patroni");
+                        "Error: The leader pg0 runs Patroni, which does not support a maximum gap\n");
+        assertThat(bench.members.commands()).isEmpty();
     }
 
     @Test
@@ -124,8 +124,7 @@ class SwitchoverCommandTest {
                 .endsWith(
                         """
                         Switchover failed, details: 503, Switchover failed
-                        Reason: clearing the request: no candidate is healthy
-                            pg1 is behind
+                        Reason: no candidate is healthy (pg1 is behind)
                         """);
     }
 
@@ -139,7 +138,7 @@ class SwitchoverCommandTest {
         assertThat(ran.out())
                 .contains("Are you sure you want to schedule")
                 .contains("Switchover scheduled\n");
-        assertThat(bench.members.requests())
+        assertThat(bench.members.commands())
                 .containsExactly(
                         "POST /switchover {\"candidate\": \"pg1\", \"leader\": \"pg0\","
                                 + " \"scheduled_at\": \"2050-01-01T12:00:00+00:00\"}");
@@ -164,7 +163,7 @@ class SwitchoverCommandTest {
         Bench.Ran ran = bench.run(arguments.strip());
         assertThat(ran.err()).isEqualTo(error + "\n");
         assertThat(ran.code()).isEqualTo(1);
-        assertThat(bench.members.requests()).isEmpty();
+        assertThat(bench.members.commands()).isEmpty();
     }
 
     @Test
@@ -179,7 +178,7 @@ class SwitchoverCommandTest {
         Bench.Ran ran = bench.run("switchover", "", "", "", "n");
         assertThat(ran.err()).isEqualTo("Error: Aborted switchover\n");
         assertThat(ran.code()).isEqualTo(1);
-        assertThat(bench.members.requests()).isEmpty();
+        assertThat(bench.members.commands()).isEmpty();
     }
 
     @Test
@@ -227,7 +226,7 @@ class SwitchoverCommandTest {
     @Test
     void failoverAsksForCandidateAndConsent() {
         Golden.check("failover-dialogue", bench.run("failover", "pg1", "y").out());
-        assertThat(bench.members.requests())
+        assertThat(bench.members.commands())
                 .containsExactly("POST /failover {\"candidate\": \"pg1\"}");
     }
 
@@ -237,7 +236,7 @@ class SwitchoverCommandTest {
                 .key("sync", "{\"leader\":\"pg0\",\"quorum\":0,\"sync_standby\":\"pg2\"}");
         Bench.Ran ran = bench.run("failover --candidate pg1", "n");
         assertThat(ran.out()).contains("asynchronous node pg1");
-        assertThat(ran.err()).isEqualTo("Error: Aborted failover\n");
+        assertThat(ran.err()).endsWith("Error: Aborted failover\n");
     }
 
     @Test

@@ -8,16 +8,23 @@ import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.dcs.plan.Consequence;
+import io.tamada.dcs.plan.internal.Plan;
+import io.tamada.dcs.plan.internal.Survey;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +86,15 @@ public record ClusterAccess(
                                         .formatted(name, dcs.name(), names(all))));
     }
 
+    /// @throws InvalidRequest if no member can have this name
+    public static MemberName name(String text) {
+        if (text.isBlank() || text.equals(MemberName.RESERVED)) {
+            throw new InvalidRequest(
+                    Reason.INVALID_REQUEST, "'" + text + "' is not the name of a member");
+        }
+        return MemberName.of(text);
+    }
+
     public static String names(List<MemberStatus> members) {
         return members.stream().map(m -> m.name().value()).collect(Collectors.joining(", "));
     }
@@ -99,6 +115,43 @@ public record ClusterAccess(
     HealthFacts healthFacts(GroupView group) {
         return HealthFacts.collect(
                 dcs.name(), group.view(), group.settings(), group.fromDcs(), this::reports);
+    }
+
+    /// Asks some members of a group for their positions of this moment, which a plan needs.
+    public HealthFacts survey(GroupView group, Predicate<MemberName> asked) {
+        return new HealthFacts(
+                dcs.name(),
+                group.view(),
+                group.settings(),
+                group.fromDcs(),
+                Survey.of(group.view(), asked, members -> reports(members, HealthFacts.FRESH)));
+    }
+
+    /// Plans an operation on members, who may be in different Citus groups.
+    ///
+    /// @param plan takes the names of the members in one group
+    public Plan plan(
+            List<GroupView> groups,
+            List<MemberStatus> members,
+            Predicate<MemberName> asked,
+            BiFunction<HealthFacts, List<String>, Plan> plan) {
+        List<Consequence> consequences = new ArrayList<>();
+        for (GroupView group : groups) {
+            List<String> names =
+                    members.stream()
+                            .filter(member -> group.view().member(member.name()) != null)
+                            .map(member -> member.name().value())
+                            .distinct()
+                            .toList();
+            if (!names.isEmpty()) {
+                Plan one = plan.apply(survey(group, asked), names);
+                if (!(one instanceof Plan.Ready ready)) {
+                    return one;
+                }
+                consequences.addAll(ready.consequences());
+            }
+        }
+        return new Plan.Ready(List.of(), consequences);
     }
 
     private List<MemberReport> reports(List<MemberStatus> members, String path) {

@@ -9,15 +9,20 @@ import io.tamada.client.Reason;
 import io.tamada.client.SwitchoverCheck;
 import io.tamada.client.SwitchoverRequest;
 import io.tamada.client.Verdict;
-import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.journal.AbandonedRequests;
+import io.tamada.dcs.journal.JournalRecord;
 import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.dcs.plan.internal.LeaderChangePlan;
+import io.tamada.dcs.plan.internal.LeaderChangeWatch;
+import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.limits.SwitchoverWait;
 import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.FailoverRequest.Switchover;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
@@ -25,15 +30,15 @@ import io.tamada.ha.model.Versioned;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.model.internal.Sites;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Switchover and failover.
+/// Sends a switchover or failover, and follows it to its end.
 ///
 /// @param view the cluster as the caller saw it; the leader refuses a switchover if it has changed
 ///   since
@@ -45,33 +50,9 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     private static final Duration SLACK = Duration.ofSeconds(30);
     private static final int JOURNAL_ENTRIES = 20;
 
-    /// @throws InvalidRequest if the cluster has no leader
-    private MemberStatus leader() {
-        MemberName name = view.leaderName();
-        if (name == null) {
-            throw new InvalidRequest(Reason.NO_LEADER, "This cluster has no leader");
-        }
-        return published(name);
-    }
-
     private MemberStatus published(MemberName name) {
         MemberStatus member = view.view().member(name);
         return member == null ? MemberStatus.builder(name).build() : member;
-    }
-
-    /// @param site null for all sites
-    private List<String> candidates(String action, @Nullable String site) {
-        if (view.candidates(null).isEmpty()) {
-            throw new InvalidRequest(
-                    Reason.NO_CANDIDATE, "No candidates found to %s to".formatted(action));
-        }
-        List<String> names = view.candidates(site);
-        if (names.isEmpty()) {
-            throw new InvalidRequest(
-                    Reason.NO_CANDIDATE,
-                    "No candidates found to %s to in site %s".formatted(action, site));
-        }
-        return names;
     }
 
     private static @Nullable String site(SwitchoverRequest request) {
@@ -93,7 +74,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
             return false;
         }
         Versioned<FailoverRequest> pending = view.view().failover();
-        if (pending != null && !isScheduled(pending.value())) {
+        if (pending != null && !pending.value().isScheduled()) {
             throw new InvalidRequest(Reason.BUSY, leadsAlready());
         }
         MemberRole role =
@@ -121,71 +102,28 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                 .formatted(view.leaderName(), access.dcs().name());
     }
 
-    private static boolean isScheduled(FailoverRequest request) {
-        return request instanceof FailoverRequest.Switchover(_, _, var at, _) && at != null;
-    }
-
-    /// @param name null for any
-    public void requireCandidate(String action, @Nullable String name) {
-        List<String> candidates = candidates(action, null);
-        if (name != null && !candidates.contains(name)) {
-            if (name.equals(String.valueOf(view.leaderName()))) {
-                throw new InvalidRequest(Reason.IS_LEADER, leadsAlready());
-            }
-            throw new InvalidRequest(
-                    view.members().stream().anyMatch(m -> m.name().value().equals(name))
-                            ? Reason.INVALID_REQUEST
-                            : Reason.NO_SUCH_MEMBER,
-                    "Member %s does not exist in cluster %s or is tagged as nofailover"
-                            .formatted(name, access.dcs().name()));
+    /// Returns the request as the DCS holds it.
+    ///
+    /// @throws InvalidRequest if there is no leader, or the maximum gap is invalid
+    public FailoverRequest toStore(SwitchoverRequest request) {
+        MemberName leader = view.leaderName();
+        if (leader == null) {
+            throw new InvalidRequest(Reason.NO_LEADER, LeaderChangePlan.NO_LEADER.message());
         }
-    }
-
-    /// @throws InvalidRequest if the request is invalid
-    public void validate(SwitchoverRequest request) {
-        MemberStatus leader = leader();
         Duration gap = request.maxGap();
         if (gap != null && gap.toSeconds() < 1) {
             throw new InvalidRequest(
                     Reason.INVALID_REQUEST,
                     access.dcs().inputNames().maxGap() + " must be at least 1 second");
         }
-        if (gap != null) {
-            requireTamada(access.facts(leader));
-        }
-        if (site(request) == null) {
-            requireCandidate("switchover", request.candidate());
-        } else {
-            var _ = candidates("switchover", site(request));
-            // A leader that does not know sites would switch over to any member.
-            if (leader.site() == null) {
-                throw new InvalidRequest(
-                        Reason.UNSUPPORTED,
-                        "The leader %s has no site; name a candidate instead"
-                                .formatted(leader.name()));
-            }
-        }
-        if (request.at() != null && view.settings().paused()) {
-            throw new InvalidRequest(
-                    Reason.PAUSED, "Can't schedule switchover in the paused state");
-        }
-    }
-
-    /// Patroni would ignore the limit.
-    private void requireTamada(MemberFacts leader) {
-        if (!leader.answered()) {
-            throw new InvalidRequest(
-                    Reason.UNREACHABLE, "The leader is unreachable: " + leader.report().problem());
-        }
-        if (!leader.report().isTamada()) {
-            throw new InvalidRequest(
-                    Reason.UNSUPPORTED,
-                    "%s: the leader %s runs %s, which does not support it"
-                            .formatted(
-                                    access.dcs().inputNames().maxGap(),
-                                    leader.name(),
-                                    leader.agent()));
-        }
+        OffsetDateTime at = request.at();
+        return new Switchover(
+                leader,
+                request.candidate() == null ? null : ClusterAccess.name(request.candidate()),
+                at == null
+                        ? null
+                        : new FailoverRequest.Schedule(Timestamps.iso(at), at.toInstant()),
+                gap);
     }
 
     public SwitchoverCheck check(SwitchoverRequest request) {
@@ -195,133 +133,129 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                     String.valueOf(view.leaderName()),
                     Duration.ZERO);
         }
-        validate(request);
-        String site = site(request);
-        MemberName successor = site == null ? successor(request) : null;
-        List<MemberStatus> asked =
-                view.members().stream()
-                        .filter(m -> site == null || site.equals(m.site()))
-                        .filter(m ->
-                                !view.isLeader(m)
-                                        && (successor == null || m.name().equals(successor)))
-                        .toList();
-        return new SwitchoverDryRun(
-                        view,
-                        access.facts(leader()),
-                        access.facts(asked),
-                        successor,
-                        access.dcs().readLatency(),
-                        access.dcs().inputNames())
-                .result();
+        FailoverRequest now =
+                toStore(new SwitchoverRequest(request.candidate(), null, request.maxGap()));
+        return SwitchoverDryRun.of(access.survey(view, _ -> true), now, access.dcs().readLatency());
     }
 
-    private static @Nullable MemberName successor(SwitchoverRequest request) {
-        return request.candidate() == null ? null : MemberName.of(request.candidate());
+    /// Returns the result of a refusal that `patronictl` would get from the leader; null for
+    /// another plan.
+    public static @Nullable OperationResult relayed(Plan plan) {
+        return plan instanceof Plan.Refused(ErrorCode code, String message, var patroni)
+                        && patroni != null
+                        && patroni.isRelayed()
+                ? Results.refused(
+                        Refusal.reason(code),
+                        patroni.status()
+                                + ", "
+                                + patroni.text()
+                                + (message.equals(patroni.text()) ? "" : "\n" + message))
+                : null;
     }
 
-    OperationResult switchover(SwitchoverRequest request) {
-        validate(request);
-        return request(request);
-    }
-
-    /// Sends a request that has been validated.
-    public OperationResult request(SwitchoverRequest request) {
-        MemberStatus leader = leader();
-        OffsetDateTime at = request.at();
-        Duration gap = request.maxGap();
+    /// Sends a request that has been planned, and follows nothing.
+    public OperationResult send(FailoverRequest request) {
         Map<String, Object> body = new LinkedHashMap<>();
-        String site = site(request);
-        if (site != null) {
-            body.put("site", site);
-        } else if (request.candidate() != null) {
-            body.put("candidate", request.candidate());
+        if (request.site() != null) {
+            body.put("site", request.site());
+        } else if (request.target() != null) {
+            body.put("candidate", request.target().value());
         }
-        body.put("leader", leader.name().value());
-        if (at != null) {
-            body.put("scheduled_at", Timestamps.iso(at));
+        Duration timeout = timeout();
+        MemberStatus asked;
+        switch (request) {
+            case FailoverRequest.Failover(MemberName candidate) ->
+                    asked = Objects.requireNonNullElse(view.leader(), published(candidate));
+            case Switchover(MemberName leader, _, var at, Duration gap) -> {
+                asked = published(leader);
+                body.put("leader", leader.value());
+                if (at != null) {
+                    body.put("scheduled_at", at.text());
+                }
+                if (gap != null) {
+                    body.put("max_gap", gap.toSeconds());
+                }
+                timeout =
+                        timeout.plus(gap == null ? Duration.ZERO : gap)
+                                .plus(SwitchoverWait.of(gap));
+            }
         }
-        if (gap != null) {
-            body.put("max_gap", gap.toSeconds());
-        }
-        Duration timeout =
-                timeout().plus(gap == null ? Duration.ZERO : gap).plus(SwitchoverWait.of(gap));
-        RestReply reply = access.api().call(leader, "POST", "switchover", body, timeout);
-        if (reply instanceof RestReply.Answered(int status, _, _) && status == 501) {
+        String action = LeaderChangePlan.action(request);
+        Instant sent = access.time().wall();
+        RestReply reply = access.api().call(asked, "POST", action, body, timeout);
+        if (reply.statusOrZero() == 501 && request instanceof Switchover) {
             // Old Patroni versions have only the /failover endpoint.
-            reply = access.api().call(leader, "POST", "failover", body, timeout);
+            reply = access.api().call(asked, "POST", "failover", body, timeout);
         }
-        FailoverRequest.Schedule schedule =
-                at == null
-                        ? null
-                        : new FailoverRequest.Schedule(Timestamps.iso(at), at.toInstant());
-        return result(
-                "switchover",
-                leader,
-                reply,
-                new FailoverRequest.Switchover(leader.name(), successor(request), schedule, gap));
+        return switch (reply) {
+            case RestReply.Answered(int status, String text, _)
+                    when status == 200 || status == 202 ->
+                    status == 200 ? Results.done(text) : Results.accepted(text);
+            case RestReply.Answered answer when Refusal.code(answer) == ErrorCode.FAILED ->
+                    Refusal.of(reply, reply.details() + reason(asked, sent));
+            // The request may be in progress; also writing the key could change the leader twice.
+            case RestReply.Answered _, RestReply.NoResponse _ -> Refusal.of(reply, reply.details());
+            case RestReply.Unreachable(String problem) -> writeDirectly(action, problem, request);
+        };
     }
 
-    /// Sends the request for a candidate that has been validated.
-    public OperationResult failover(String candidate) {
-        MemberName name = MemberName.of(candidate);
-        MemberStatus asked = Objects.requireNonNullElse(view.leader(), published(name));
-        RestReply reply =
-                access.api()
-                        .call(asked, "POST", "failover", Map.of("candidate", candidate), timeout());
-        return result("failover", asked, reply, new FailoverRequest.Failover(name));
-    }
-
-    /// Returns the member that a request names; null if it leaves the choice to the cluster.
-    public @Nullable String named(SwitchoverRequest request) {
-        return site(request) == null ? request.candidate() : null;
-    }
-
-    /// Follows an immediate request to its end. One in the DCS has not been looked at yet, and a
-    /// member reports success also if the leader is another than the candidate.
-    public OperationResult await(OperationResult sent, @Nullable String candidate) {
+    /// Follows an immediate request to its end. One in the DCS has not been looked at yet, a member
+    /// may stop waiting before the end, and it reports success also if another than the candidate
+    /// leads.
+    public OperationResult await(OperationResult sent, FailoverRequest request) {
+        if (request.isScheduled() || sent.outcome() == Outcome.REFUSED) {
+            return sent;
+        }
         try {
-            return sent.isSuccess() ? ending(sent, candidate) : sent;
-        } catch (Unavailable e) {
-            return sent.outcome() == Outcome.DONE
+            if (sent.outcome() != Outcome.DONE) {
+                return follow(sent, request);
+            }
+            MemberName leader = access.dcs().read().leaderName();
+            return leader == null || leader.equals(view.leaderName())
                     ? sent
-                    : Results.unknown(
-                            Reason.DCS_UNAVAILABLE,
-                            Changed.MAYBE,
-                            sent.message() + "\n" + Errors.text(e));
+                    : ended(sent.message(), leader, request);
+        } catch (Unavailable e) {
+            return sent.outcome() == Outcome.ACCEPTED
+                    ? Results.unconfirmed(sent.message() + "\n" + Errors.text(e))
+                    : sent;
         }
     }
 
-    private OperationResult ending(OperationResult sent, @Nullable String candidate) {
-        boolean inDcs = sent.outcome() == Outcome.ACCEPTED;
-        Duration timeout = timeout().plus(view.settings().timings().ttl());
-        if (inDcs
-                && !access.await(
-                        "Waiting for the new leader",
-                        timeout,
-                        Duration.ofSeconds(1),
-                        this::hasEnded)) {
+    private OperationResult follow(OperationResult sent, FailoverRequest request) {
+        Instant since = access.time().wall();
+        LeaderChangeWatch watch = new LeaderChangeWatch(request, view.leaderName());
+        boolean accepted = sent.outcome() == Outcome.ACCEPTED;
+        // A request that was never seen in the DCS may still arrive there.
+        if (!accepted && watch.hasEnded(access.dcs().read().view()) && watch.successor() == null) {
+            return sent;
+        }
+        if (!access.await(
+                "Waiting for the new leader",
+                SwitchoverWait.OUTCOME,
+                Duration.ofSeconds(1),
+                () -> watch.hasEnded(access.dcs().read().view()))) {
             return Results.unknown(
                     Reason.TIMED_OUT,
                     Changed.MAYBE,
-                    sent.message()
-                            + "\nThe request is still in the DCS, or the cluster has no leader");
+                    sent.message() + "\nThe request is still in the DCS, or no new leader serves");
         }
-        MemberName leader = access.dcs().read().leaderName();
-        boolean missed =
-                leader != null
-                        && !leader.value().equals(candidate)
-                        && (leader.equals(view.leaderName()) ? inDcs : candidate != null);
-        return missed
-                ? Results.failed(
-                        Reason.FAILED,
-                        Objects.equals(leader, view.leaderName()) ? Changed.MAYBE : Changed.YES,
-                        sent.message() + "\nThe leader is " + leader)
-                : Results.done(sent.message());
+        String message = (accepted ? sent.message() + "\n" : "") + watch.message();
+        MemberName successor = watch.successor();
+        if (successor != null) {
+            return ended(message, successor, request);
+        }
+        MemberStatus decider = LeaderChangeWatch.decider(access.dcs().read().view(), request);
+        return Results.failed(
+                Reason.FAILED,
+                Changed.MAYBE,
+                message + (decider == null ? "" : reason(decider, since)));
     }
 
-    private boolean hasEnded() {
-        GroupView now = access.dcs().read();
-        return now.view().failover() == null && now.leaderName() != null;
+    private static OperationResult ended(
+            String message, MemberName leader, FailoverRequest request) {
+        return request.target() == null || leader.equals(request.target())
+                ? Results.done(message)
+                : Results.failed(Reason.FAILED, Changed.YES, message + "\nThe leader is " + leader);
     }
 
     private Duration timeout() {
@@ -329,50 +263,22 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         return (loopWait.compareTo(ROUND) > 0 ? loopWait : ROUND).multipliedBy(2).plus(SLACK);
     }
 
-    /// @param direct is written to the DCS if the member is unreachable
-    private OperationResult result(
-            String action, MemberStatus asked, RestReply reply, FailoverRequest direct) {
-        return switch (reply) {
-            case RestReply.Answered(int status, String text, _)
-                    when status == 200 || status == 202 ->
-                    status == 200 ? Results.done(text) : Results.accepted(text);
-            case RestReply.Answered _ ->
-                    Refusal.of(
-                            reply,
-                            reply.details()
-                                    + (Refusal.code(reply) == ErrorCode.FAILED
-                                            ? reason(asked)
-                                            : ""));
-            // The request may be in progress; also writing the key could change the leader twice.
-            case RestReply.NoResponse _ -> Refusal.of(reply, reply.details());
-            case RestReply.Unreachable(String problem) -> writeDirectly(action, problem, direct);
-        };
-    }
-
-    /// The response contains no reason, but the journal of a Tamada leader does.
-    private String reason(MemberStatus leader) {
+    /// The response contains no reason, but the journal of a Tamada member does.
+    private String reason(MemberStatus member, Instant requested) {
         try {
-            if (access.api().get(leader, "journal?limit=" + JOURNAL_ENTRIES)
-                            instanceof RestReply.Answered(int status, String body, _)
-                    && status == 200
-                    && Json.parse(body) instanceof List<?> entries) {
-                for (Object entry : entries.reversed()) {
-                    if (entry instanceof Map<?, ?> fields
-                            && "clear_request".equals(fields.get("rule"))) {
-                        List<?> because =
-                                fields.get("because") instanceof List<?> list ? list : List.of();
-                        return "\nReason: "
-                                + fields.get("decision")
-                                + because.stream()
-                                        .map(line -> "\n    " + line)
-                                        .collect(Collectors.joining());
-                    }
-                }
-            }
+            String reason =
+                    access.api().get(member, "journal?limit=" + JOURNAL_ENTRIES)
+                                            instanceof
+                                            RestReply.Answered(int status, String body, _)
+                                    && status == 200
+                            ? AbandonedRequests.reason(
+                                    JournalRecord.parse(member.name().value(), body), requested)
+                            : null;
+            return reason == null ? "" : "\nReason: " + reason;
         } catch (JsonException e) {
-            access.progress().warning("could not read the journal of the leader");
+            access.progress().warning("could not read the journal of " + member.name());
+            return "";
         }
-        return "";
     }
 
     private OperationResult writeDirectly(String action, String problem, FailoverRequest request) {
@@ -389,11 +295,6 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
             }
             case WriteResult.Unknown(String why) -> Results.unconfirmed(fallback + ": " + why);
         };
-    }
-
-    public boolean hasScheduled() {
-        Versioned<FailoverRequest> asked = view.view().failover();
-        return asked != null && isScheduled(asked.value());
     }
 
     /// Cancels the switchover that is scheduled.

@@ -69,10 +69,6 @@ public record MemberOperations(ClusterAccess access) {
             body.put("postgres_version", options.olderThan());
         }
         if (options.at() != null) {
-            if (settings.paused()) {
-                throw new InvalidRequest(
-                        Reason.PAUSED, "Can't schedule restart in the paused state");
-            }
             body.put("schedule", Timestamps.iso(options.at()));
         }
         if (startTimeout != null) {

@@ -47,12 +47,8 @@ public final class MemberRemoval {
 
     /// @throws InvalidRequest if no member can have this name
     public MemberRemoval(ClusterAccess access, String name) {
-        if (name.isBlank() || name.equals(MemberName.RESERVED)) {
-            throw new InvalidRequest(
-                    Reason.INVALID_REQUEST, "'" + name + "' is not the name of a member");
-        }
         this.access = access;
-        this.name = MemberName.of(name);
+        this.name = ClusterAccess.name(name);
         settling = Deadline.after(access.time(), StoreServerRemoval.UNREACHABLE_TIMEOUT);
     }
 

@@ -10,6 +10,7 @@ import io.tamada.client.RestartOptions;
 import io.tamada.client.RestartStep;
 import io.tamada.client.RollingRestartOptions;
 import io.tamada.client.SwitchoverRequest;
+import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -181,7 +182,9 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
                         options.timeout(),
                         POLL,
                         () -> change.get().check(request).isPossible());
-        return change.get().switchover(request);
+        LeaderChange now = change.get();
+        FailoverRequest switchover = now.toStore(request);
+        return now.await(now.send(switchover), switchover);
     }
 
     /// Waits until the standby has the leader's current WAL. A delayed standby need not have

@@ -40,6 +40,9 @@ public abstract class CtlCommand implements Callable<Integer> {
             return code(act());
         } catch (ClientException.InvalidRequest e) {
             return error(Outcome.REFUSED, e.reason(), Errors.text(e));
+        } catch (Confirmation.Outdated e) {
+            console().printError("The cluster has changed meanwhile, so nothing was done yet.");
+            return call();
         } catch (CtlError.Failed e) {
             return error(e.result().outcome(), e.result().reason(), e.result().message());
         }

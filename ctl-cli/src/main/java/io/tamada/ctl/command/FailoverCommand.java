@@ -6,8 +6,10 @@ import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.terminal.Prompt;
+import io.tamada.dcs.plan.Consequence;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.SyncState;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -65,25 +67,24 @@ final class FailoverCommand extends CtlCommand {
         if (isAlreadyDone(ctl, failover)) {
             return report(failover.run());
         }
-        MemberName name = MemberName.of(to);
-        SyncState sync = view.view().sync().value();
-        boolean asynchronous =
-                view.settings().replication().isSynchronous()
-                        && sync.isActive()
-                        && !sync.includes(name);
-        if (asynchronous) {
-            MemberChoice.confirm(
-                    ctl, force, "failover", Prompt.ASYNCHRONOUS_CANDIDATE.text(ctl, to));
+        List<String> questions = new ArrayList<>();
+        for (Consequence cost : failover.consequences()) {
+            if (cost.code().equals("asynchronous_candidate")) {
+                questions.add(Prompt.ASYNCHRONOUS_CANDIDATE.text(ctl, to));
+            } else if (cost.needsConfirmation() && !ctl.asPatronictl()) {
+                // A script for patronictl has no answer for a further question.
+                questions.add(
+                        "Are you sure you want to promote %s, and accept that loss?".formatted(to));
+            }
         }
         MemberName current = view.leaderName();
-        MemberChoice.confirm(
-                ctl,
-                force,
-                "failover",
+        questions.add(
                 "Are you sure you want to failover cluster %s%s?"
                         .formatted(
                                 transfer.cluster().scope(),
                                 current == null ? "" : ", demoting current leader " + current));
-        return transfer.run(failover);
+        Confirmation confirmation = new Confirmation(ctl, force, "failover");
+        confirmation.ask(failover, questions.toArray(String[]::new));
+        return transfer.run(confirmation, failover);
     }
 }

@@ -71,20 +71,19 @@ final class ReinitCommand extends CtlCommand {
                     "No member was reinitialized: --force requires the names of the members");
             return Outcome.DONE;
         }
-        MemberChoice.confirm(
-                ctl,
-                force,
-                "reinitialize",
-                "Are you sure you want to reinitialize members "
-                        + MemberChoice.names(chosen)
-                        + "?");
         ReinitRequest request =
                 force
                         ? ReinitRequest.DEFAULT.cancellingTask()
                         : ReinitRequest.DEFAULT.cancellingTaskIf(this::mayCancelTask);
         Operation<?> clones =
                 target.prepare().reinitialize(chosen, fromLeader ? request.fromLeader() : request);
-        return (wait ? clones.run() : clones.start()).outcome();
+        Confirmation confirmation = new Confirmation(ctl, force, "reinitialize");
+        confirmation.ask(
+                clones,
+                "Are you sure you want to reinitialize members "
+                        + MemberChoice.names(chosen)
+                        + "?");
+        return confirmation.run(clones, wait).outcome();
     }
 
     private List<MemberStatus> chosen(MemberChoice choice) {

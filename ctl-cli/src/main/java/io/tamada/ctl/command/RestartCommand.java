@@ -155,19 +155,38 @@ final class RestartCommand extends CtlCommand {
                 return known;
             }
         }
-        MemberChoice.confirm(ctl, force, "restart", question(chosen, at));
-        RestartRequest request = RestartRequest.of(new RestartOptions(pending, olderThan(), at));
+        Confirmation confirmation = new Confirmation(ctl, force, "restart");
+        Operation<?> restart = prepare(choice, chosen, at, version);
+        confirmation.ask(restart, question(chosen, at));
+        // patronictl asks for the version after the confirmation.
+        String answer =
+                version == null && !force
+                        ? ctl.dialogue().ask(Prompt.RESTART_VERSION.text(ctl), "")
+                        : "";
+        if (!answer.isEmpty()) {
+            Operation<?> confirmed = restart;
+            restart = prepare(choice, chosen, at, answer);
+            if (!confirmed.consequences().containsAll(restart.consequences())) {
+                throw new Confirmation.Outdated();
+            }
+        }
+        return confirmation.run(restart, true).outcome().worse(known);
+    }
+
+    private Operation<?> prepare(
+            MemberChoice choice,
+            List<MemberStatus> chosen,
+            @Nullable OffsetDateTime at,
+            @Nullable String olderThan) {
+        String below = olderThan == null || olderThan.isEmpty() ? null : olderThan;
+        RestartRequest request = RestartRequest.of(new RestartOptions(pending, below, at));
         if (timeout != null) {
             request = request.withStartTimeout(timeout);
         }
         if (force) {
             request = request.replacingScheduled();
         }
-        return target.prepare()
-                .restart(choice.groups(), chosen::contains, request)
-                .run()
-                .outcome()
-                .worse(known);
+        return choice.cluster().prepare().restart(choice.groups(), chosen::contains, request);
     }
 
     private Outcome rollingRestart() {
@@ -220,13 +239,5 @@ final class RestartCommand extends CtlCommand {
         String time = Timestamps.iso(at);
         return (pending ? Prompt.RESTART_LATER_IF_PENDING : Prompt.RESTART_LATER)
                 .text(ctl, names, time, time.replace('T', ' '));
-    }
-
-    private @Nullable String olderThan() {
-        String answer =
-                version == null && !force
-                        ? ctl.dialogue().ask(Prompt.RESTART_VERSION.text(ctl), "")
-                        : version;
-        return answer == null || answer.isEmpty() ? null : answer;
     }
 }

@@ -7,6 +7,7 @@ import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
+import io.tamada.dcs.plan.Candidate;
 import io.tamada.ha.model.internal.Values;
 import java.util.List;
 import java.util.Locale;
@@ -67,7 +68,9 @@ record RoleTransfer(Ctl ctl, String action, ClusterClient cluster, ClusterSnapsh
                         .map(n -> "'" + n + "'")
                         .collect(Collectors.joining(", ", "[", "]"));
         String answer =
-                given != null ? given : mayAsk ? ctl.dialogue().ask("Candidate " + shown, "") : "";
+                given != null
+                        ? given
+                        : mayAsk ? ctl.dialogue().ask("Candidate " + shown, proposal(offered)) : "";
         if (site != null && !answer.isEmpty() && !offered.contains(answer)) {
             throw new CtlError(
                     "Member %s does not exist in site %s of cluster %s or is tagged as nofailover"
@@ -76,9 +79,26 @@ record RoleTransfer(Ctl ctl, String action, ClusterClient cluster, ClusterSnapsh
         return answer.isEmpty() ? null : answer;
     }
 
+    /// Shows what a failover to each member would lose, and returns the best. A switchover loses
+    /// nothing, and leaves the choice to the cluster. The prompt of `patronictl` has no default.
+    private String proposal(List<String> offered) {
+        if (!action.equals("failover") || !ctl.showsRemarks()) {
+            return "";
+        }
+        List<Candidate> ranked =
+                cluster.candidates().stream().filter(c -> offered.contains(c.name())).toList();
+        ctl.remark("Candidates, best first:");
+        ranked.forEach(each -> ctl.remark("  " + each.name() + " " + each.summary()));
+        return ranked.stream()
+                .filter(each -> each.lagBytes() != null && !ctl.asPatronictl())
+                .map(Candidate::name)
+                .findFirst()
+                .orElse("");
+    }
+
     /// The first line of a message is that of `patronictl`, and the others explain it.
-    Outcome run(Operation<?> change) {
-        OperationResult result = ctl.exitsStrictly() ? change.run() : change.start();
+    Outcome run(Confirmation confirmed, Operation<?> change) {
+        OperationResult result = confirmed.run(change, ctl.exitsStrictly());
         String[] message = result.message().split("\n", 2);
         String title = action.substring(0, 1).toUpperCase(Locale.ROOT) + action.substring(1);
         String start =

@@ -103,32 +103,32 @@ final class SwitchoverCommand extends CtlCommand {
         confirmLeader(transfer, current);
         String to = target(transfer);
         // A wrong candidate is reported before the question about the time.
-        Operation<?> now =
-                operations.switchover(transfer.view(), new SwitchoverRequest(to, null, null));
-        if (isAlreadyDone(ctl, now) && scheduled == null) {
-            return report(now.run());
+        Operation<?> switchover =
+                operations.switchover(transfer.view(), new SwitchoverRequest(to, null, gap));
+        if (isAlreadyDone(ctl, switchover) && scheduled == null) {
+            return report(switchover.run());
         }
         if (dryRun) {
-            SwitchoverRequest request = new SwitchoverRequest(to, null, gap);
-            var _ = operations.switchover(transfer.view(), request);
-            return show(current, transfer.cluster().checkSwitchover(request));
+            return show(
+                    current,
+                    transfer.cluster().checkSwitchover(new SwitchoverRequest(to, null, gap)));
         }
         OffsetDateTime at = scheduledTime();
-        Operation<?> switchover =
-                operations.switchover(transfer.view(), new SwitchoverRequest(to, at, gap));
+        if (at != null) {
+            switchover = operations.switchover(transfer.view(), new SwitchoverRequest(to, at, gap));
+        }
         if (isAlreadyDone(ctl, switchover)) {
             return report(switchover.run());
         }
         String name = transfer.cluster().scope();
-        MemberChoice.confirm(
-                ctl,
-                force,
-                "switchover",
+        Confirmation confirmation = new Confirmation(ctl, force, "switchover");
+        confirmation.ask(
+                switchover,
                 at == null
                         ? "Are you sure you want to switchover cluster %s, demoting current leader %s?"
                                 .formatted(name, current)
                         : Prompt.SWITCHOVER_LATER.text(ctl, name, Timestamps.iso(at), current));
-        return transfer.run(switchover);
+        return transfer.run(confirmation, switchover);
     }
 
     /// Returns a member or a site; null for any member.

@@ -375,7 +375,7 @@ public final class LeaderChangePlan {
 
     private @Nullable String objectionTo(MemberName name) {
         boolean failover = !(request instanceof Switchover);
-        return candidates.objections(name).stream()
+        return candidates.rules().objections(name, facts.report(name).answer()).stream()
                 .filter(objection ->
                         switch (objection.reason()) {
                             case NOT_SYNCHRONOUS -> !failover && !makesSynchronous();

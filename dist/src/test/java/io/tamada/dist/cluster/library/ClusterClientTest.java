@@ -27,6 +27,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.OffsetDateTime;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +61,42 @@ class ClusterClientTest {
                 ClusterClient.fromConfig(cluster.members().getFirst().configuration()).open());
     }
 
+    /// The client, `tamadactl`, the REST command and the console's plan refuse for the same reason.
+    private static void assertAllRefuse(
+            Cluster cluster, ClusterClient client, String candidate, boolean later, Reason reason)
+            throws Exception {
+        Member leader = cluster.awaitPrimary();
+        String at = later ? "2100-01-01T00:00:00Z" : "";
+        String code = reason.name().toLowerCase(Locale.ROOT);
+
+        OperationResult result =
+                client.switchover(
+                        new SwitchoverRequest(
+                                candidate, later ? OffsetDateTime.parse(at) : null, null));
+        assertRefused(result, reason);
+        assertThat(
+                        cluster.control(
+                                        "",
+                                        "switchover",
+                                        "--force",
+                                        "--candidate",
+                                        candidate,
+                                        "--scheduled",
+                                        later ? at : "now")
+                                .err())
+                .contains(result.message());
+        Map<String, Object> body =
+                Map.of("leader", leader.name(), "candidate", candidate, "scheduled_at", at);
+        assertThat(leader.rest().post("/switchover", body).headers().firstValue("Tamada-Error"))
+                .hasValue(code);
+        assertThat(
+                        leader.rest()
+                                .read(
+                                        "/plan?action=switchover&candidate=%s&scheduled=%s"
+                                                .formatted(candidate, later)))
+                .contains("\"possible\": false", code, result.message());
+    }
+
     @Test
     void operatorActionsAndAPoolThatFollowsAFailover() throws Exception {
         Cluster cluster = start();
@@ -68,7 +105,7 @@ class ClusterClientTest {
         List<ClusterState> seen = new CopyOnWriteArrayList<>();
         clusters.closing(client.watch(seen::add));
 
-        assertRefused(client.switchover(SwitchoverRequest.to("nobody")), Reason.NO_SUCH_MEMBER);
+        assertAllRefuse(cluster, client, "nobody", false, Reason.NO_SUCH_MEMBER);
         assertThat(client.failover(first).reason()).isEqualTo(Reason.ALREADY_DONE);
         assertRefused(client.restart("nobody", RestartOptions.NOW), Reason.NO_SUCH_MEMBER);
         assertRefused(client.reinitialize(first, false), Reason.IS_LEADER);
@@ -76,6 +113,13 @@ class ClusterClientTest {
         assertThat(client.resume().reason()).isEqualTo(Reason.ALREADY_DONE);
         assertThat(client.pause().outcome()).isEqualTo(Outcome.DONE);
         assertThat(client.state().paused()).isTrue();
+        String asynchronous =
+                client.candidates().stream()
+                        .filter(each -> each.summary().contains("is not a synchronous standby"))
+                        .findFirst()
+                        .orElseThrow()
+                        .name();
+        assertAllRefuse(cluster, client, asynchronous, true, Reason.PAUSED);
         assertThat(client.resume().outcome()).isEqualTo(Outcome.DONE);
         assertThat(
                         client.switchover(
@@ -89,8 +133,22 @@ class ClusterClientTest {
 
         Eventually.await(
                 "a switchover is possible",
-                () -> client.checkSwitchover(SwitchoverRequest.toBest()).isPossible());
-        assertThat(client.switchover(SwitchoverRequest.toBest()).outcome()).isEqualTo(Outcome.DONE);
+                () -> client.checkSwitchover(SwitchoverRequest.to(asynchronous)).isPossible());
+        String step = "Make " + asynchronous + " a synchronous standby.";
+        assertThat(cluster.ctl("switchover", "--dry-run", "--candidate", asynchronous))
+                .contains(step);
+        assertThat(
+                        cluster.awaitPrimary()
+                                .rest()
+                                .read("/plan?action=switchover&candidate=" + asynchronous))
+                .contains(step);
+        try (AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members())) {
+            writes.awaitMore(10);
+            assertThat(client.switchover(SwitchoverRequest.to(asynchronous)).outcome())
+                    .isEqualTo(Outcome.DONE);
+            writes.awaitMore(10);
+            assertThat(writes.lost()).isEmpty();
+        }
         cluster.awaitHealthy();
         cluster.awaitSynchronousStandby();
         Member second = cluster.awaitPrimary();

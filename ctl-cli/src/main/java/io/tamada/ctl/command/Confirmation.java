@@ -1,0 +1,44 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.Changed;
+import io.tamada.client.Operation;
+import io.tamada.client.OperationResult;
+import io.tamada.client.Reason;
+import io.tamada.ctl.Ctl;
+import io.tamada.dcs.plan.Consequence;
+
+/// Shows what an operation costs, asks for consent, and runs only the plan that was confirmed.
+///
+/// @param force whether to ask nothing, and to run the operation whatever it costs
+/// @param action the verb for the message after a "no"
+record Confirmation(Ctl ctl, boolean force, String action) {
+
+    /// The cluster has changed since the confirmation, so the command begins again.
+    static final class Outdated extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /// @param questions each must be answered with yes
+    void ask(Operation<?> operation, String... questions) {
+        for (Consequence cost : operation.consequences()) {
+            if (cost.needsConfirmation()) {
+                ctl.console().printError("Warning: " + cost.message());
+            } else if (!force && cost.severity() != Consequence.Severity.INFO) {
+                ctl.remark("Warning: " + cost.message());
+            }
+        }
+        for (String question : questions) {
+            MemberChoice.confirm(ctl, force, action, question);
+        }
+    }
+
+    /// @param wait whether to wait until the operation has ended
+    OperationResult run(Operation<?> operation, boolean wait) {
+        Operation<?> planned = force ? operation.force() : operation;
+        OperationResult result = wait ? planned.run() : planned.start();
+        if (!force && result.reason() == Reason.CONFLICT && result.changed() == Changed.NO) {
+            throw new Outdated();
+        }
+        return result;
+    }
+}
