@@ -2,6 +2,7 @@ package io.tamada.dcs.raft;
 
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Network;
+import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
@@ -19,13 +20,14 @@ import java.util.stream.Collectors;
 /// beside it would get a second, empty database.
 final class Founding {
     private static final System.Logger LOG = System.getLogger(Founding.class.getName());
-    private static final AlarmCode WAITING =
-            AlarmCode.critical("dcs_awaits_partners", "Voter awaits its partners");
     private static final int CENSUS_MILLIS = 1_000;
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     /// Nodes that are started together need this long to meet.
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
+
+    /// An operator who starts the hosts of a new cluster one by one needs this long.
+    private static final Duration FIRST_START = Duration.ofMinutes(10);
 
     /// Who must confirm that they have no log.
     enum Quorum {
@@ -56,6 +58,7 @@ final class Founding {
     /// @return a partner that has a log; empty if a new group is to be formed
     Optional<Address> awaitDecision() throws InterruptedException {
         Deadline report = Deadline.after(time, REPORT_INTERVAL);
+        Deadline firstStart = Deadline.after(time, FIRST_START);
         try {
             while (true) {
                 List<Address> partners = node.settings().partners();
@@ -78,7 +81,11 @@ final class Founding {
                     return Optional.empty();
                 }
                 if (report.hasPassed()) {
-                    report(unknown);
+                    // A partner that is up but rejects this node will not change by itself.
+                    report(
+                            unknown,
+                            firstStart.hasPassed()
+                                    || unknown.stream().anyMatch(network::isPresent));
                     report = Deadline.after(time, REPORT_INTERVAL);
                 }
                 Thread.sleep(PAUSE);
@@ -88,9 +95,9 @@ final class Founding {
         }
     }
 
-    private void report(List<Address> unknown) {
+    private void report(List<Address> unknown, boolean needsOperator) {
         Problem problem =
-                WAITING.problem(
+                AlarmCode.DCS_AWAITS_PARTNERS.problem(
                         unknown.stream()
                                 .map(partner ->
                                         "%s (%s)"
@@ -105,8 +112,13 @@ final class Founding {
                                                 "this node has no Raft data, and waits for partners that may have the cluster: ",
                                                 "")),
                         "start them, or correct raft.password, TLS or the firewall; only if one is gone for good, remove it from raft.partner_addrs");
+        if (!needsOperator) {
+            problem = problem.as(Severity.NOTE);
+        }
         if (!problems.contains(problem)) {
-            LOG.log(System.Logger.Level.WARNING, "raft: " + problem.text());
+            LOG.log(
+                    needsOperator ? System.Logger.Level.WARNING : System.Logger.Level.INFO,
+                    "raft: " + problem.text());
         }
         problems = List.of(problem);
     }

@@ -186,7 +186,7 @@ final class GroupClient implements RaftRequestSender {
                                 lost.stream()
                                         .map(Address::toString)
                                         .collect(Collectors.joining(", "))),
-                "start their agents or repair the network; only if those hosts are gone for good, recreate the DCS as docs/recovery.md describes");
+                "start their agents or repair the network; for hosts that are gone for good, see docs/recovery.md");
     }
 
     /// Returns the nodes that have not responded to the last request or probe.

@@ -27,7 +27,8 @@ final class Membership implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Membership.class.getName());
     private static final AlarmCode REMOVED =
-            AlarmCode.critical("dcs_voter_removed", "Voter was removed");
+            AlarmCode.warning("dcs_voter_removed", "Voter was removed")
+                    .after(AlarmCode.SHORT_GRACE);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
     private static final int PAUSE_MILLIS = 100;
     private static final Duration ASK_AGAIN = Duration.ofSeconds(30);

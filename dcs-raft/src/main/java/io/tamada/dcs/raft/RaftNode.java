@@ -59,7 +59,8 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     private static final long LOG_BYTES_MAX = 4 << 20;
 
     private static final AlarmCode NOT_VOTING =
-            AlarmCode.critical("dcs_voter_without_data", "Voter has no data");
+            AlarmCode.warning("dcs_voter_without_data", "Voter has no data")
+                    .after(Duration.ofMinutes(1));
 
     /// Longer than a node needs to join an intact group.
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
@@ -252,9 +253,9 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                             + "no other node has a copy; move the directory away to start with an empty DCS, and the members will write their keys again");
         }
         LOG.log(
-                System.Logger.Level.ERROR,
+                System.Logger.Level.WARNING,
                 what
-                        + "this node will copy the data from the other nodes once they have a majority without it; if they can no longer form a majority, the DCS must be recreated, see docs/recovery.md");
+                        + "this node will copy the data from the other nodes once they have a majority without it");
     }
 
     /// Returns the alarm of a node that has waited for its group's data for some time, or else
@@ -273,7 +274,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                                                 + directory
                                                 + " cannot be used: "
                                                 + damage),
-                        "start the other voters; only if their data is gone for good, recreate the DCS as docs/recovery.md describes"));
+                        "start the other voters; if their data is gone for good, see docs/recovery.md"));
     }
 
     /// Whether the node's data is unreadable, so that it must copy the group's data before it

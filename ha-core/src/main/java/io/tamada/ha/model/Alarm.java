@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A [Finding] that a member publishes. Programs read the code; the texts are for people.
@@ -16,13 +17,37 @@ import org.jspecify.annotations.Nullable;
 public record Alarm(
         String code, Severity severity, @Nullable Instant since, String message, String remedy) {
 
+    /// The codes of the faults that keep one member from its job. The cluster's writes stop only if
+    /// that member is the leader.
+    private static final Set<String> MEMBER_FAULTS =
+            Set.of(
+                    "storage_fault",
+                    "data_directory_unusable",
+                    "host_fault",
+                    "start_failed",
+                    "clone_failed",
+                    "rewind_failed",
+                    "rewind_interrupted",
+                    "wal_missing",
+                    "standby_without_wal",
+                    "login_refused",
+                    "no_free_connection",
+                    "monitoring_fails",
+                    "not_accepting_connections",
+                    "no_progress",
+                    "long_wait",
+                    "order_failed",
+                    "dcs_write_refused",
+                    "consul_service_differs",
+                    "kubernetes_routing_differs");
+
     /// How urgent a [Finding] is, in ascending order.
     public enum Severity {
         /// Nobody needs to act: the work is planned, or the condition ends by itself.
         NOTE,
         /// Someone should act today.
         WARNING,
-        /// Writes are stopped, data is at risk, or the member does not do its job.
+        /// Writes are stopped, or data is at risk now.
         CRITICAL;
 
         /// Returns the name under which it is published.
@@ -45,6 +70,31 @@ public record Alarm(
         return code.equals(kind.id());
     }
 
+    public boolean isNote() {
+        return severity == Severity.NOTE;
+    }
+
+    /// Whether the member does not do its job as a primary or a standby.
+    public boolean disablesMember() {
+        return severity == Severity.CRITICAL || (!isNote() && MEMBER_FAULTS.contains(code));
+    }
+
+    /// Returns this alarm as a member has it while another one leads.
+    public Alarm onStandby() {
+        return severity == Severity.CRITICAL && MEMBER_FAULTS.contains(code)
+                ? new Alarm(code, Severity.WARNING, since, message, remedy)
+                : this;
+    }
+
+    /// Returns the JSON fields `alarms` and `notes`. Notes have a field of their own, because
+    /// release 0.7.0 reads an unknown severity in `alarms` as critical.
+    public static Map<String, List<Map<String, Object>>> documents(List<Alarm> all) {
+        Map<String, List<Map<String, Object>>> out = new LinkedHashMap<>();
+        out.put("alarms", all.stream().filter(a -> !a.isNote()).map(Alarm::document).toList());
+        out.put("notes", all.stream().filter(Alarm::isNote).map(Alarm::document).toList());
+        return out;
+    }
+
     /// Returns the message and the remedy as one sentence.
     public String text() {
         return Finding.text(message, remedy);
@@ -63,7 +113,7 @@ public record Alarm(
         return out;
     }
 
-    /// Reads the alarms of a member from the field `alarms`.
+    /// Reads the alarms of a member from the field `alarms` or `notes`.
     public static List<Alarm> parse(@Nullable Object alarms) {
         if (alarms instanceof List<?> list) {
             return list.stream()

@@ -1,6 +1,7 @@
 package io.tamada.ha.model;
 
 import io.tamada.ha.model.Alarm.Severity;
+import java.time.Duration;
 
 /// A kind of [Finding]. A module declares its own kinds as constants; those of the engine, and
 /// those that the verdict reads, are here. The runbook has an entry for each.
@@ -8,7 +9,11 @@ import io.tamada.ha.model.Alarm.Severity;
 /// @param id the name that programs read, in `snake_case`; it never changes
 /// @param severity the usual severity of its findings
 /// @param title the heading of its entry in the runbook
-public record AlarmCode(String id, Severity severity, String title) {
+/// @param grace how long the condition can be part of planned work; until then it is a note
+public record AlarmCode(String id, Severity severity, String title, Duration grace) {
+
+    /// Long enough for a restart, a switchover or a reload of all members on a slow host.
+    public static final Duration SHORT_GRACE = Duration.ofSeconds(30);
 
     public static final AlarmCode STORAGE_FAULT =
             critical("storage_fault", "Disk is full, read-only or unresponsive");
@@ -24,10 +29,12 @@ public record AlarmCode(String id, Severity severity, String title) {
     public static final AlarmCode REINIT_FAILED = warning("reinit_failed", "Clone failed");
     public static final AlarmCode START_FAILED =
             critical("start_failed", "PostgreSQL does not start");
-    public static final AlarmCode LOGIN_REFUSED = critical("login_refused", "Agent cannot log in");
+    public static final AlarmCode LOGIN_REFUSED =
+            critical("login_refused", "Agent cannot log in").after(SHORT_GRACE);
     public static final AlarmCode NO_FREE_CONNECTION =
             critical("no_free_connection", "All connection slots are in use");
-    public static final AlarmCode OVERLOADED = warning("overloaded", "PostgreSQL is overloaded");
+    public static final AlarmCode OVERLOADED =
+            warning("overloaded", "PostgreSQL is overloaded").after(SHORT_GRACE);
     public static final AlarmCode MONITORING_FAILS =
             critical("monitoring_fails", "Agent cannot monitor PostgreSQL");
     public static final AlarmCode NOT_ACCEPTING =
@@ -45,7 +52,8 @@ public record AlarmCode(String id, Severity severity, String title) {
             critical("dcs_unreachable", "DCS is unreachable");
     public static final AlarmCode LONG_WAIT = critical("long_wait", "Member is stuck waiting");
     public static final AlarmCode STANDBY_WITHOUT_WAL =
-            critical("standby_without_wal", "Standby receives no WAL");
+            critical("standby_without_wal", "Standby receives no WAL")
+                    .after(Duration.ofSeconds(15));
     public static final AlarmCode APPLICATION_NAME_IN_USE =
             warning("application_name_in_use", "Another client uses a member's application_name");
     public static final AlarmCode LOGICAL_SLOT_LOST =
@@ -67,17 +75,21 @@ public record AlarmCode(String id, Severity severity, String title) {
     public static final AlarmCode SLOT_RETAINS_WAL =
             warning("slot_retains_wal", "Slot retains WAL");
     public static final AlarmCode MEMBER_SLOT_DROPPED =
-            warning("member_slot_dropped", "Slot of an absent member was dropped");
+            warning("member_slot_dropped", "Slot of an absent member was dropped")
+                    .after(SHORT_GRACE);
     public static final AlarmCode STANDBY_REFUSES_QUERIES =
-            warning("standby_refuses_queries", "Standby refuses queries");
+            warning("standby_refuses_queries", "Standby refuses queries")
+                    .after(Duration.ofMinutes(1));
     public static final AlarmCode REPLICATION_LOGIN_REFUSED =
-            warning("replication_login_refused", "Replication could not log in again");
+            warning("replication_login_refused", "Replication could not log in again")
+                    .after(SHORT_GRACE);
     public static final AlarmCode COMMITS_WAITING = critical("commits_waiting", "Commits wait");
     public static final AlarmCode ARCHIVING_FAILED = warning("archiving_failed", "Archiving fails");
     public static final AlarmCode ARCHIVING_OFF =
-            warning("archiving_off", "The primary does not archive");
+            warning("archiving_off", "The primary does not archive").after(Duration.ofMinutes(1));
     public static final AlarmCode WAL_NOT_ARCHIVED =
-            warning("wal_not_archived", "A former primary has WAL that is not archived");
+            warning("wal_not_archived", "A former primary has WAL that is not archived")
+                    .after(SHORT_GRACE);
     public static final AlarmCode ARCHIVE_INCOMPLETE =
             warning("archive_incomplete", "Archive has a hole");
     public static final AlarmCode ARCHIVE_UNGUARDED =
@@ -89,22 +101,31 @@ public record AlarmCode(String id, Severity severity, String title) {
     public static final AlarmCode CERTIFICATE_EXPIRED =
             critical("certificate_expired", "Certificate expires");
     public static final AlarmCode PRIMARY_READ_ONLY =
-            warning("primary_read_only", "Primary refuses writes");
+            critical("primary_read_only", "Primary refuses writes");
     public static final AlarmCode LOCALE_MISSING =
             warning("locale_missing", "Locale is missing or sorts differently");
     public static final AlarmCode COLLATION_DIFFERS =
             warning("collation_version_differs", "Locale is missing or sorts differently");
     public static final AlarmCode DCS_NO_MAJORITY =
-            critical("dcs_no_majority", "Embedded DCS has no majority");
+            critical("dcs_no_majority", "Embedded DCS has no majority").after(SHORT_GRACE);
     public static final AlarmCode DCS_VOTER_UNREACHABLE =
-            warning("dcs_voter_unreachable", "Voters cannot connect to each other");
+            warning("dcs_voter_unreachable", "Voters cannot connect to each other")
+                    .after(SHORT_GRACE);
     public static final AlarmCode AGENT_TOO_OLD =
             warning("agent_too_old", "Another member's agent is too old");
     public static final AlarmCode CONFIG_UNREADABLE =
             warning("config_unreadable", "The dynamic configuration cannot be read");
 
+    public static final AlarmCode DCS_AWAITS_PARTNERS =
+            critical("dcs_awaits_partners", "Voter awaits its partners");
+
     /// Stands for an alarm that has no code of its own.
     public static final AlarmCode OTHER = warning("other", "Alarm without a code");
+
+    /// A code whose findings have their severity at once.
+    public AlarmCode(String id, Severity severity, String title) {
+        this(id, severity, title, Duration.ZERO);
+    }
 
     public static AlarmCode note(String id, String title) {
         return new AlarmCode(id, Severity.NOTE, title);
@@ -121,6 +142,11 @@ public record AlarmCode(String id, Severity severity, String title) {
     /// For the Consul backend, whose code has no title yet.
     public static AlarmCode critical(String id) {
         return critical(id, id);
+    }
+
+    /// Returns this code for a condition that needs a person only if it lasts for the given time.
+    public AlarmCode after(Duration time) {
+        return new AlarmCode(id, severity, title, time);
     }
 
     /// Returns a finding of this kind, with the usual severity and no subject.

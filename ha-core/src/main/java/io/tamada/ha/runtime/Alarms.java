@@ -21,14 +21,16 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Assembles the alarms that a member publishes, and logs them when they change. Used only by the
-/// engine thread.
+/// Assembles the alarms and notes that a member publishes, and logs them when they change. Used
+/// only by the engine thread.
 final class Alarms {
 
     /// How long a failed reinitialization is reported. The member may work correctly without it.
@@ -50,8 +52,10 @@ final class Alarms {
 
     private final System.Logger log;
     private final String cluster;
+    private final Urgency urgency = new Urgency();
     private @Nullable FailedCopy failedCopy;
     private Map<AlarmCode, Instant> since = Map.of();
+    private Set<String> notes = Set.of();
     private String logged = "";
     private long loggedNanos;
 
@@ -87,44 +91,77 @@ final class Alarms {
         add(all, Connections.problem(seen));
         boolean explained = !all.isEmpty();
         reported.forEach(problem -> add(all, problem));
-        add(all, explained ? null : Waits.problem(seen, step));
+        Problem wait = explained ? null : Waits.problem(seen, step);
+        add(all, wait);
         add(all, StarvedStandby.problem(seen, step.memory()));
         add(all, TimelineGaps.problem(seen));
         add(all, AbandonedWal.problem(seen, step.memory().election().abandoned()));
+        List<Alarm> alarms = new ArrayList<>();
+        List<Problem> judged = urgency.judge(seen, all, wait);
         Map<AlarmCode, Instant> before = since;
         since = new HashMap<>();
-        List<Alarm> alarms = new ArrayList<>();
-        for (Problem problem : all) {
+        for (Problem problem : judged) {
             Instant now = seen.wall().truncatedTo(ChronoUnit.SECONDS);
             Instant began = before.getOrDefault(problem.code(), now);
             since.put(problem.code(), began);
-            alarms.add(
-                    problem.code()
-                            .problem(
-                                    Abridged.text(problem.message()),
-                                    CLUSTER.matcher(problem.remedy()).replaceAll("$1 " + cluster))
-                            .as(problem.severity())
-                            .since(began));
+            Alarm alarm =
+                    new Alarm(
+                            problem.code().id(),
+                            problem.severity(),
+                            began,
+                            Abridged.text(problem.message()),
+                            CLUSTER.matcher(problem.remedy()).replaceAll("$1 " + cluster));
+            alarms.add(anotherLeads(seen) ? alarm.onStandby() : alarm);
         }
-        String text = text(alarms);
-        if (text != null) {
-            log(text, seen.now());
-        }
+        logNotes(alarms);
+        logAlarms(alarms, seen);
         return alarms;
     }
 
-    private void log(String alarm, long now) {
-        // Durations and sizes change in every cycle while the problem stays the same.
-        String problem = NUMBERS.matcher(alarm).replaceAll("");
-        if (!problem.equals(logged) || now - loggedNanos >= LOG_AGAIN.toNanos()) {
-            log.log(System.Logger.Level.WARNING, "ALARM: " + alarm);
-            logged = problem;
-            loggedNanos = now;
+    private static boolean anotherLeads(Observation seen) {
+        return seen.anotherLeads(seen.viewOrEmpty());
+    }
+
+    /// Logs a note once, and without its remedy, because nobody needs to act.
+    private void logNotes(List<Alarm> alarms) {
+        Set<String> before = notes;
+        notes = new HashSet<>();
+        for (Alarm alarm : alarms) {
+            String key = withoutNumbers(alarm.message());
+            if (alarm.isNote() && notes.add(key) && !before.contains(key)) {
+                log.log(System.Logger.Level.INFO, "Note: " + alarm.message());
+            }
         }
     }
 
-    /// Returns the alarms as one text; null if there are none.
-    static @Nullable String text(List<Alarm> alarms) {
+    private void logAlarms(List<Alarm> alarms, Observation seen) {
+        String text = text(alarms);
+        if (text == null) {
+            return;
+        }
+        String key = withoutNumbers(text);
+        if (!key.equals(logged) || seen.now() - loggedNanos >= LOG_AGAIN.toNanos()) {
+            if (alarms.stream().anyMatch(alarm -> !alarm.isNote() && isDcsOutage(alarm))) {
+                log.log(System.Logger.Level.ERROR, CompatibleLog.DCS_FAILS);
+            }
+            log.log(System.Logger.Level.WARNING, "ALARM: " + text);
+            logged = key;
+            loggedNanos = seen.now();
+        }
+    }
+
+    private static boolean isDcsOutage(Alarm alarm) {
+        return alarm.is(AlarmCode.DCS_UNREACHABLE) || alarm.is(AlarmCode.DCS_NO_MAJORITY);
+    }
+
+    /// Durations and sizes change in every cycle while the problem stays the same.
+    static String withoutNumbers(String text) {
+        return NUMBERS.matcher(text).replaceAll("");
+    }
+
+    /// Returns the alarms as one text, without the notes; null if there are none.
+    static @Nullable String text(List<Alarm> all) {
+        List<Alarm> alarms = all.stream().filter(alarm -> !alarm.isNote()).toList();
         Map<String, Integer> counts = new HashMap<>();
         List<String> texts = new ArrayList<>();
         for (Alarm alarm : alarms) {

@@ -10,6 +10,10 @@ import java.util.Objects;
 /// agent's own line, which carries the rule ID.
 final class CompatibleLog {
 
+    /// A restart of the DCS causes this too, so it is an error only with the alarm. [Alarms] logs
+    /// that one.
+    static final String DCS_FAILS = "Error communicating with DCS";
+
     private final System.Logger log;
     private final System.Logger critical;
 
@@ -23,7 +27,7 @@ final class CompatibleLog {
     void write(Observation seen, Rule rule) {
         ClusterView view = seen.viewOrEmpty();
         if (seen.view() == null) {
-            log.log(Level.ERROR, "Error communicating with DCS");
+            log.log(Level.WARNING, DCS_FAILS);
         }
         String me = seen.me().name().value();
         switch (rule) {

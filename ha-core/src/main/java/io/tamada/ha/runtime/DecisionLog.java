@@ -72,8 +72,10 @@ final class DecisionLog {
         Rule rule = step.decision().rule();
         boolean hold = step.decision() instanceof Decision.Hold;
         // Messages of one waiting rule may differ only in a countdown, which is not a change.
-        String key = hold ? rule + " " + owner(seen) : step.says();
-        if (hold && key.equals(lastKey) && seen.now() - lastLoggedAt < interval(seen).toNanos()) {
+        String key = hold ? rule + " " + owner(seen) + heartbeat(seen, step) : step.says();
+        if (hold
+                && key.equals(lastKey)
+                && seen.now() - lastLoggedAt < interval(seen, rule).toNanos()) {
             return;
         }
         if (!hold && Journal.isRoutine(rule)) {
@@ -113,9 +115,16 @@ final class DecisionLog {
         return message + " [rule=" + step.decision().rule().label() + "]";
     }
 
-    /// One `loop_wait`, or one minute while the DCS is unreachable.
-    private static Duration interval(Observation seen) {
-        return seen.store() instanceof StoreAnswer.Silent
+    /// Returns what must stay the same for "no action" to be unchanged; empty for other decisions.
+    private static String heartbeat(Observation seen, Step step) {
+        return HEARTBEATS.contains(step.decision().rule())
+                ? Alarms.withoutNumbers(seen.settings().paused() + step.says() + step.because())
+                : "";
+    }
+
+    /// One `loop_wait`, or one minute for "no action" and while the DCS is unreachable.
+    private static Duration interval(Observation seen, Rule rule) {
+        return HEARTBEATS.contains(rule) || seen.store() instanceof StoreAnswer.Silent
                 ? Duration.ofMinutes(1)
                 : seen.settings().timings().loopWait().minusMillis(100);
     }

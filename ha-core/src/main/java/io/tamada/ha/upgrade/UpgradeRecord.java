@@ -4,6 +4,7 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,8 @@ public record UpgradeRecord(
 
     /// The alarm of the held standby, which is stopped until the operator decides.
     public static final AlarmCode UNFINISHED =
-            AlarmCode.warning("upgrade_unfinished", "Major upgrade is not finished");
+            AlarmCode.warning("upgrade_unfinished", "Major upgrade is not finished")
+                    .after(Duration.ofDays(1));
 
     /// An upgrade or a rollback has stalled.
     public static final AlarmCode STALLED =

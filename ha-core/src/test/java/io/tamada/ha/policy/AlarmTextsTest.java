@@ -103,7 +103,7 @@ class AlarmTextsTest {
                         case NO_FREE_CONNECTION -> "increase max_connections";
                         case OVERLOADED -> "reduce the load";
                         case MONITORING_FAILS -> "check the PostgreSQL log";
-                        case NOT_ACCEPTING -> "tamadactl failover";
+                        case NOT_ACCEPTING -> "wait up to primary_start_timeout";
                     };
             assertAlarm(
                     Connections.problem(given().connectionsFail(cause, LONG).observation()),

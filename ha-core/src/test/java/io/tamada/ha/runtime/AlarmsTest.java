@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.ScriptedStore;
 import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StorageFault;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Evidence;
 import io.tamada.ha.policy.Memory;
@@ -25,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.assertj.core.groups.Tuple;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +39,10 @@ import org.junit.jupiter.api.Test;
 /// The log shows every alarm that a member publishes, without repeating it in each HA cycle.
 class AlarmsTest {
 
+    private static final Finding NO_MAJORITY =
+            AlarmCode.DCS_NO_MAJORITY.finding("no majority", "start the voters");
+
+    private StoreAnswer store = new StoreAnswer.Silent("no response");
     private final List<String> lines = new ArrayList<>();
     private final Alarms alarms = new Alarms(new RecordingLogger("", lines), "demo");
 
@@ -90,51 +100,126 @@ class AlarmsTest {
         assertThat(alarms(0, null, "a b c d e f g h i j k l".split(" "))).hasSize(10);
     }
 
+    @Test
+    void a_condition_is_a_note_until_it_has_outlasted_its_grace() {
+        store = new StoreAnswer.Seen(ClusterView.EMPTY);
+        assertThat(severities(0, NO_MAJORITY)).containsExactly(Severity.NOTE);
+        assertThat(severities(29, NO_MAJORITY)).containsExactly(Severity.NOTE);
+        assertThat(lines).containsExactly("INFO Note: no majority");
+
+        assertThat(severities(30, NO_MAJORITY)).containsExactly(Severity.CRITICAL);
+        assertThat(lines)
+                .endsWith(
+                        "ERROR Error communicating with DCS",
+                        "WARNING ALARM: no majority; start the voters");
+
+        assertThat(severities(31)).isEmpty();
+        assertThat(severities(32, NO_MAJORITY)).containsExactly(Severity.NOTE);
+    }
+
+    @Test
+    void an_agent_that_starts_waits_a_minute_for_the_other_voters() {
+        assertThat(severities(0, NO_MAJORITY)).containsExactly(Severity.NOTE);
+        assertThat(severities(59, NO_MAJORITY)).containsExactly(Severity.NOTE);
+        assertThat(severities(60, NO_MAJORITY)).containsExactly(Severity.CRITICAL);
+    }
+
+    @Test
+    void a_new_cluster_lacks_its_majority_without_an_alarm_while_it_awaits_its_partners() {
+        Finding awaits = AlarmCode.DCS_AWAITS_PARTNERS.finding("waits", "");
+        assertThat(severities(0, NO_MAJORITY, awaits.as(Severity.NOTE)))
+                .containsOnly(Severity.NOTE);
+        assertThat(severities(500, NO_MAJORITY, awaits.as(Severity.NOTE)))
+                .containsOnly(Severity.NOTE);
+        assertThat(severities(600, NO_MAJORITY, awaits)).containsOnly(Severity.CRITICAL);
+    }
+
+    @Test
+    void the_grace_begins_when_the_source_stops_calling_it_a_note() {
+        store = new StoreAnswer.Seen(ClusterView.EMPTY);
+        Finding starved = AlarmCode.STANDBY_WITHOUT_WAL.finding("no WAL", "");
+        assertThat(severities(0, starved.as(Severity.NOTE))).containsExactly(Severity.NOTE);
+        assertThat(severities(100, starved)).containsExactly(Severity.NOTE);
+        assertThat(severities(115, starved)).containsExactly(Severity.CRITICAL);
+    }
+
+    @Test
+    void a_fault_of_one_member_is_a_warning_on_a_standby() {
+        Alarm full = alarms(0, "the disk is full").getFirst();
+        assertThat(full.severity()).isEqualTo(Severity.CRITICAL);
+        assertThat(full.onStandby().severity()).isEqualTo(Severity.WARNING);
+        assertThat(full.onStandby().disablesMember()).isTrue();
+        assertThat(AlarmCode.DATA_DIVERGED.finding("", "").since(null).onStandby().severity())
+                .isEqualTo(Severity.CRITICAL);
+    }
+
+    @Test
+    void a_note_is_not_in_the_fields_that_earlier_releases_read() {
+        List<Alarm> all = alarms(0, null, List.of(NO_MAJORITY));
+        Map<String, @Nullable Object> published =
+                MemberExtras.builder().alarm(Alarms.text(all)).alarms(all).build().document();
+
+        assertThat(published).containsKey("notes").doesNotContainKeys("alarm", "alarms");
+        assertThat(MemberExtras.parse(published).alarms()).isEqualTo(all);
+    }
+
     private @Nullable String cycle(int second, @Nullable String storageFault, String... problems) {
         return Alarms.text(alarms(second, storageFault, problems));
     }
 
     private List<Alarm> alarms(int second, @Nullable String storageFault, String... problems) {
-        LocalPostgres postgres = new LocalPostgres.NoData(null);
-        Observation seen =
-                new Observation(
-                        MemberSettings.of(MemberName.of("me"), "", ""),
-                        ClusterSettings.of(ConfigDocument.EMPTY),
-                        ConfigDocument.EMPTY,
-                        new StoreAnswer.Silent("no response"),
-                        new ScriptedStore().capabilities(),
-                        postgres,
-                        null,
-                        false,
-                        TaskView.IDLE,
-                        List.of(),
-                        true,
-                        Duration.ZERO,
-                        PostgresFacts.builder()
-                                .storageFault(
-                                        storageFault == null
-                                                ? null
-                                                : new StorageFault(
-                                                        storageFault, true, Duration.ZERO))
-                                .build(),
-                        UpgradeView.NONE,
-                        null,
-                        null,
-                        false,
-                        Evidence.NONE,
-                        Memory.EMPTY,
-                        Duration.ofSeconds(second).toNanos(),
-                        Instant.ofEpochSecond(second));
+        return alarms(
+                second,
+                storageFault,
+                Stream.of(problems)
+                        .<Problem>map(text -> AlarmCode.OTHER.finding(text, ""))
+                        .toList());
+    }
+
+    private List<Severity> severities(int second, Finding... reported) {
+        return alarms(second, null, List.<Problem>of(reported)).stream()
+                .map(Alarm::severity)
+                .toList();
+    }
+
+    private List<Alarm> alarms(int second, @Nullable String storageFault, List<Problem> reported) {
+        Observation seen = observation(second, store, storageFault);
         Step step =
                 new Step(
                         new Decision.Hold(Rule.FOLLOWS, Duration.ZERO),
                         Memory.EMPTY,
                         "waiting",
                         List.of());
-        return alarms.of(
-                seen,
-                step,
-                postgres,
-                Stream.of(problems).map(text -> AlarmCode.OTHER.problem(text, "")).toList());
+        return alarms.of(seen, step, seen.postgres(), reported);
+    }
+
+    static Observation observation(int second, StoreAnswer store, @Nullable String storageFault) {
+        return new Observation(
+                MemberSettings.of(MemberName.of("me"), "", ""),
+                ClusterSettings.of(ConfigDocument.EMPTY),
+                ConfigDocument.EMPTY,
+                store,
+                new ScriptedStore().capabilities(),
+                new LocalPostgres.NoData(null),
+                null,
+                false,
+                TaskView.IDLE,
+                List.of(),
+                true,
+                Duration.ZERO,
+                PostgresFacts.builder()
+                        .storageFault(
+                                storageFault == null
+                                        ? null
+                                        : new StorageFault(storageFault, true, Duration.ZERO))
+                        .build(),
+                UpgradeView.NONE,
+                null,
+                null,
+                false,
+                Evidence.NONE,
+                Memory.EMPTY,
+                Duration.ofSeconds(second).toNanos(),
+                Instant.ofEpochSecond(second));
     }
 }

@@ -3,6 +3,7 @@ package io.tamada.ha.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.journal.JournalSink;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.policy.CoordinationStep;
@@ -10,6 +11,7 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
+import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.port.Mailbox;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.time.SystemTime;
@@ -42,6 +44,22 @@ class DecisionLogTest {
                 .containsExactly(
                         "INFO Lock owner: None; I am me",
                         "INFO no action. I am (me), the leader with the lock [rule=leads]");
+    }
+
+    @Test
+    void an_unchanged_no_action_is_logged_once_a_minute_and_a_new_reason_at_once() {
+        DecisionLog log =
+                new DecisionLog(new RecordingLogger("", lines), new RecordingLogger("", lines));
+        StoreAnswer store = new StoreAnswer.Seen(ClusterView.EMPTY);
+        for (int second = 0; second <= 70; second += 10) {
+            log.decided(AlarmsTest.observation(second, store, null), LEADS);
+        }
+        assertThat(lines).filteredOn(line -> line.contains("no action")).hasSize(2);
+
+        log.decided(
+                AlarmsTest.observation(80, store, null),
+                step(LEADS.decision(), LEADS.says(), "b is behind"));
+        assertThat(lines).contains("INFO b is behind [rule=leads]");
     }
 
     @Test

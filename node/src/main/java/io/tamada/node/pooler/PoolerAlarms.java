@@ -17,10 +17,13 @@ record PoolerAlarms(
         Reconciler sharing) {
 
     static final AlarmCode UNREACHABLE =
-            AlarmCode.warning("pooler_unreachable", "PgBouncer cannot be controlled");
+            AlarmCode.warning("pooler_unreachable", "PgBouncer cannot be controlled")
+                    .after(AlarmCode.SHORT_GRACE);
     static final AlarmCode MISDIRECTED =
-            AlarmCode.warning("pooler_misdirected", "PgBouncer does not connect to the primary");
-    static final AlarmCode PAUSED = AlarmCode.warning("pooler_paused", "PgBouncer is paused");
+            AlarmCode.warning("pooler_misdirected", "PgBouncer does not connect to the primary")
+                    .after(AlarmCode.SHORT_GRACE);
+    static final AlarmCode PAUSED =
+            AlarmCode.warning("pooler_paused", "PgBouncer is paused").after(AlarmCode.SHORT_GRACE);
     static final AlarmCode LOGIN_NEEDS_DATABASE =
             AlarmCode.warning(
                     "pooler_login_needs_database", "The login to PgBouncer needs the database");

@@ -10,7 +10,7 @@ public final class ServerAlarms {
     public static final AlarmCode COMMITS_LOST =
             AlarmCode.warning("commits_lost", "Commits were lost");
     public static final AlarmCode SHUTDOWN_BLOCKED =
-            AlarmCode.warning("shutdown_blocked", "WAL senders were terminated during a shutdown");
+            AlarmCode.note("shutdown_blocked", "WAL senders were terminated during a shutdown");
     public static final AlarmCode CHECKPOINT_STALLED =
             AlarmCode.warning("checkpoint_stalled", "Checkpoint after a promotion does not finish");
     public static final AlarmCode CONFIGURATION_REJECTED =

@@ -47,7 +47,7 @@ public final class LiveJson {
         doc.put("failsafe_active", status.failsafeActive());
         doc.put("watchdog_failed", status.watchdogFailed());
         doc.put("alarm", status.alarm());
-        doc.put("alarms", status.alarms().stream().map(Alarm::document).toList());
+        doc.putAll(Alarm.documents(status.alarms()));
         doc.put("configuration_problems", List.copyOf(status.settings().problems()));
         doc.put("restart_order", restartOrder(status.view()));
         doc.put("version", ProductVersion.OWN);

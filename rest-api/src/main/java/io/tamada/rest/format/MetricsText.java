@@ -247,11 +247,12 @@ public final class MetricsText {
                 "tamada_alarm",
                 "1 while this member needs operator attention; GET /patroni gives the reason.",
                 status.alarm() != null);
-        alarms(status.alarms());
+        List<Alarm> alarms = status.alarms().stream().filter(alarm -> !alarm.isNote()).toList();
+        alarms(alarms);
         gauge(
                 "tamada_standby_without_wal",
                 "1 while this standby should be receiving WAL but is not.",
-                status.alarms().stream().anyMatch(a -> a.is(AlarmCode.STANDBY_WITHOUT_WAL)));
+                alarms.stream().anyMatch(a -> a.is(AlarmCode.STANDBY_WITHOUT_WAL)));
         counter(
                 "tamada_journal_entries_total",
                 "Number of journal entries; consecutive HA cycles with the same result are one entry.",

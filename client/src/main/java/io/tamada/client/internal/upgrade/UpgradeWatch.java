@@ -100,8 +100,7 @@ final class UpgradeWatch {
                         : view.members().values().stream()
                                 .flatMap(member ->
                                         member.alarms().stream()
-                                                .filter(alarm ->
-                                                        alarm.severity() == Alarm.Severity.CRITICAL)
+                                                .filter(Alarm::disablesMember)
                                                 .map(alarm ->
                                                         member.name() + ": " + alarm.message()))
                                 .findFirst()

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The fields of a member key that Patroni's model lacks, and their JSON form. `MemberStatus`
@@ -59,7 +60,10 @@ public record MemberExtras(
                 .software(rest.remove("software") instanceof String text ? text : null)
                 .site(text(rest.remove("site")))
                 .alarm(text(rest.remove("alarm")))
-                .alarms(Alarm.parse(rest.remove("alarms")))
+                .alarms(
+                        Stream.of("alarms", "notes")
+                                .flatMap(field -> Alarm.parse(rest.remove(field)).stream())
+                                .toList())
                 .location(words(text(rest.remove("location"))))
                 .obstacles(
                         rest.remove("promotion_obstacles") instanceof List<?> codes
@@ -85,7 +89,8 @@ public record MemberExtras(
         out.put("software", software);
         out.put("site", site);
         out.put("alarm", alarm);
-        out.put("alarms", alarms.isEmpty() ? null : alarms.stream().map(Alarm::document).toList());
+        Alarm.documents(alarms)
+                .forEach((field, list) -> out.put(field, list.isEmpty() ? null : list));
         out.put("location", location.isEmpty() ? null : String.join(" ", new TreeSet<>(location)));
         out.put("promotion_obstacles", obstacles.isEmpty() ? null : obstacles);
         out.put("lineage", lineage.isKnown() ? lineage.toString() : null);

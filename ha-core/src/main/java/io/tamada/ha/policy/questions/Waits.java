@@ -158,7 +158,7 @@ public final class Waits {
     private static Problem ofNoLeader(Step step) {
         return AlarmCode.NO_LEADER.problem(
                 "the cluster has no leader (" + step.says() + ")",
-                "start a member that can be promoted, or choose one and give up the commits that it lacks with: tamadactl failover");
+                "start a member that can be promoted; only if none can return, choose another and give up the commits that it lacks with: tamadactl failover");
     }
 
     private static @Nullable Problem ofWork(Observation seen, ServerHealth.Progress progress) {
@@ -178,7 +178,7 @@ public final class Waits {
                             || seen.runs(PostgresTask.Reinitialize.class);
             String otherwise =
                     copies
-                            ? ", or start over with: tamadactl reinit CLUSTER %s --force"
+                            ? "; only if that cannot go on, start over with: tamadactl reinit CLUSTER %s --force"
                                     .formatted(Values.shellWord(seen.me().name().value()))
                             : "";
             return AlarmCode.NO_PROGRESS.problem(
@@ -192,7 +192,7 @@ public final class Waits {
                         && !start.isZero()
                 ? AlarmCode.SLOW_RECOVERY.problem(
                         "recovery has exceeded primary_start_timeout but continues because it is making progress",
-                        "wait for it, or run: tamadactl failover")
+                        "wait for it; the PostgreSQL log shows the progress")
                 : null;
     }
 

@@ -100,9 +100,18 @@ public final class WaitsEnd extends Watching {
         return !well
                 && (status.task() == null
                         || (Rule.MAJOR_UPGRADE.label().equals(status.rule())
-                                && String.valueOf(status.taskDetail()).startsWith("waiting")))
+                                && String.valueOf(status.taskDetail()).startsWith("waiting")
+                                && !awaitsUpgradingLeader(status)))
                 && status.alarm() == null
                 && status.view() != null;
+    }
+
+    /// The leader is watched too, and must raise the alarm if it stalls.
+    private static boolean awaitsUpgradingLeader(HaStatus status) {
+        return status.view() != null
+                && !status.view().isLeaderless()
+                && String.valueOf(status.taskDetail())
+                        .matches("waiting for the (leader|new primary)");
     }
 
     private static boolean isStuck(PostgresServer server, HaStatus status) {

@@ -74,13 +74,13 @@ public final class Connections {
                     AlarmCode.MONITORING_FAILS.problem(
                             "the agent cannot monitor PostgreSQL, which may still be serving clients"
                                     + detail,
-                            "check the PostgreSQL log, and run tamadactl restart or tamadactl failover if clients also fail");
+                            "check the PostgreSQL log, and run tamadactl restart if clients also fail");
             case NOT_ACCEPTING ->
                     AlarmCode.NOT_ACCEPTING.problem(
                             "PostgreSQL accepts no new connections" + detail,
                             seen.settings().paused()
                                     ? "restart it, or resume the cluster"
-                                    : "wait up to primary_start_timeout for an automatic restart or failover, or run: tamadactl failover");
+                                    : "wait up to primary_start_timeout for an automatic restart or failover, and check the PostgreSQL log");
         };
     }
 }

@@ -144,8 +144,7 @@ public final class Problems {
                 seen.lease() != null
                         ? "reinitialize another member of this standby cluster and switch over to it"
                         : mayCloneForWal(seen, clonedNanos)
-                                ? "wait for the agent to reinitialize this member automatically, or run: "
-                                        + Replacement.command(seen)
+                                ? "wait for the agent to reinitialize this member automatically"
                                 : "reinitialize this member with: " + Replacement.command(seen);
         // Another restore of the same backup would lack the same WAL.
         String archive =

@@ -1,8 +1,11 @@
 package io.tamada.ha.policy.questions.standby;
 
+import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
@@ -37,8 +40,20 @@ public final class StarvedStandby {
                 error != null
                         ? " (" + error + ")"
                         : standby.isStreaming() ? " (the connection is open but idle)" : "";
-        return AlarmCode.STANDBY_WITHOUT_WAL.problem(
-                "the standby receives no WAL from " + source + cause,
-                "check the PostgreSQL log on this member, and pg_hba.conf, the replication role and the slot on the upstream");
+        Finding found =
+                AlarmCode.STANDBY_WITHOUT_WAL.finding(
+                        "the standby receives no WAL from " + source + cause,
+                        "check the PostgreSQL log on this member, and pg_hba.conf, the replication role and the slot on the upstream");
+        return awaitsUpstream(seen, standby) ? found.as(Severity.NOTE) : found;
+    }
+
+    /// Whether the upstream member is stopped or starting. If that is a fault, it has its own
+    /// alarm.
+    private static boolean awaitsUpstream(Observation seen, LocalPostgres.Standby standby) {
+        if (!(standby.upstream() instanceof Upstream.Member(MemberName name, _))) {
+            return false;
+        }
+        MemberStatus upstream = seen.viewOrEmpty().member(name);
+        return upstream != null && !upstream.isRunning();
     }
 }

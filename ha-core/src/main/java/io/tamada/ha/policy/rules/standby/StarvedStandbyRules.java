@@ -1,6 +1,6 @@
 package io.tamada.ha.policy.rules.standby;
 
-import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -60,6 +60,7 @@ public final class StarvedStandbyRules {
     private static boolean isStreaming(MemberStatus member) {
         return member.isRunning()
                 && "streaming".equals(member.replicationState())
-                && member.alarms().stream().allMatch(a -> a.severity() == Alarm.Severity.WARNING);
+                && member.alarms().stream()
+                        .noneMatch(a -> a.disablesMember() || a.is(AlarmCode.STANDBY_WITHOUT_WAL));
     }
 }

@@ -38,10 +38,9 @@ public final class SyncStandbyRelease {
                         .anyMatch(other -> sync.quorum() > 0 || !sync.lists(other));
     }
 
-    /// A warning does not keep a server from starting.
+    /// Other alarms do not keep a server from starting.
     private static boolean hasServerAlarm(MemberStatus member) {
-        return member.alarms().stream()
-                .anyMatch(alarm -> alarm.severity() == Alarm.Severity.CRITICAL);
+        return member.alarms().stream().anyMatch(Alarm::disablesMember);
     }
 
     /// Like [#request], for a standby whose data is about to be replaced.

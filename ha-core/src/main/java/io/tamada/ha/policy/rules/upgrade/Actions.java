@@ -81,6 +81,15 @@ record Actions(DecisionContext d, ClusterView view) {
         return blocked("waiting for " + what, SOON);
     }
 
+    /// Waits for the leader's work, however long it takes: a leader that stalls raises the alarm.
+    Decision awaitLeader(String what) {
+        if (!d.seen.anotherLeads(d.seen.viewOrEmpty())) {
+            return await(what);
+        }
+        d.memory.upgrade = d.memory.upgrade.does(d.seen, Kind.WORKS, "waiting for " + what);
+        return again(SOON);
+    }
+
     Decision blocked(String reason, Duration atMost) {
         d.memory.upgrade = d.memory.upgrade.does(d.seen, Kind.WAITS, reason);
         return again(atMost);

@@ -32,7 +32,7 @@ record StandbyRules(DecisionContext d, Actions act, UpgradeRecord record) {
         return d.first(
                 act::giveUpKey,
                 () -> opening || record.plan().roles().containsKey(d.me()) ? park() : null,
-                () -> act.await(opening ? "the new primary" : "the leader"));
+                () -> act.awaitLeader(opening ? "the new primary" : "the leader"));
     }
 
     Decision join() {
