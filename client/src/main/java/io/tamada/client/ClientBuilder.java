@@ -5,44 +5,84 @@ import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ClusterDcs;
 import io.tamada.client.internal.HttpMemberApi;
 import io.tamada.client.internal.LocalMember;
+import io.tamada.client.internal.MemberFacts;
 import io.tamada.client.internal.PrimaryTracker;
+import io.tamada.client.internal.SharedConnections;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.GivenSettings;
+import io.tamada.ha.dcs.ClusterId;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
-/// Configures and opens a [ClusterClient].
+/// Configures and opens a [ClusterClient], and lists the clusters of a DCS.
+///
+/// ```java
+/// ClientBuilder fleet = ClusterClient.fromConfig(Path.of("dcs.yml"));
+/// for (ClusterSummary cluster : fleet.clusters()) {
+///     System.out.println(cluster.id() + " is " + cluster.health().state());
+/// }
+/// ```
+///
+/// The clients of one builder share their threads and connections until the last one is closed.
+/// Several threads may open clients and list clusters, while none changes the builder.
 public final class ClientBuilder {
 
-    private final Function<DcsProviders, ConfigDocument> configuration;
+    private static final int CLUSTERS_AT_ONCE = 16;
+
+    /// Gets the backends and the values of [#set].
+    private final BiFunction<DcsProviders, ConfigDocument, ConfigDocument> configuration;
+
+    private ConfigDocument overrides = ConfigDocument.EMPTY;
+    private @Nullable SharedConnections shared;
     private @Nullable String scope;
     private Function<ClientSettings, @Nullable Integer> group = ClientSettings::citusGroup;
     private @Nullable DcsProviders providers;
     private ProgressListener progress = ProgressListener.NONE;
     private InputNames names = InputNames.API;
-    private @Nullable TimeSource time;
+
+    /// A client holds no lease, and the other clock makes the JVM warn about native access.
+    private TimeSource time = new SystemTime.Brief();
+
     private Sleeper sleeper = Sleeper.REAL_TIME;
     private boolean deferTls;
     private @Nullable Duration timeout;
 
     ClientBuilder(Function<DcsProviders, ConfigDocument> configuration) {
+        this((backends, values) -> configuration.apply(backends).patched(values));
+    }
+
+    private ClientBuilder(BiFunction<DcsProviders, ConfigDocument, ConfigDocument> configuration) {
         this.configuration = configuration;
     }
 
     static ClientBuilder reading(Function<DcsProviders, ConfigurationReader> reader) {
-        return new ClientBuilder(backends -> {
-            GivenSettings given = reader.apply(backends).given();
+        return new ClientBuilder((backends, values) -> {
+            GivenSettings given = reader.apply(backends).overriddenBy(() -> values).given();
             if (!given.findings().isEmpty()) {
                 throw new ClientException.InvalidConfiguration(
                         given.findings().getFirst().toString(), null);
             }
             return given.document();
         });
+    }
+
+    /// Overrides one value of the configuration, such as `set("etcd3.password", secret)`, for the
+    /// clients that are opened afterwards. A secret may be a `char[]`, which is copied.
+    ///
+    /// @param path a [dotted path][ConfigDocument#with]
+    /// @throws IllegalArgumentException if the value's type is not [converted][ConfigDocument#of]
+    public ClientBuilder set(String path, Object value) {
+        overrides = overrides.with(path, Objects.requireNonNull(value, path));
+        return this;
     }
 
     /// Sets the cluster name. Default: `scope` in the configuration.
@@ -108,30 +148,107 @@ public final class ClientBuilder {
     ///
     /// @throws ClientException.InvalidConfiguration if the configuration is invalid
     public ClusterClient open() {
-        DcsProviders backends =
-                providers != null
-                        ? providers
-                        : DcsProviders.visibleTo(ClientBuilder.class.getClassLoader());
-        ClientSettings settings = new ClientSettings(configuration.apply(backends), names);
+        ClientSettings settings = settings();
         String name = scope != null ? scope : settings.scope();
         if (name == null) {
             throw new ClientException.InvalidConfiguration(
                     "No cluster name given; set 'scope' in the configuration", null);
         }
-        String _ = settings.storeSection(backends.sections());
-        // A client holds no lease, and the other clock makes the JVM warn about native access.
-        TimeSource clock = time != null ? time : new SystemTime.Brief();
-        HttpMemberApi api =
-                new HttpMemberApi(
-                        settings.restAccess(), LocalMember.of(settings), names, progress, clock);
-        if (!deferTls) {
-            api.load();
+        return open(settings, name, group.apply(settings));
+    }
+
+    /// Like [#open()], for a listed cluster or Citus group. The configured name and group do not
+    /// apply.
+    public ClusterClient open(ClusterId cluster) {
+        return open(settings(), cluster);
+    }
+
+    /// Lists the clusters in the configured namespace of the DCS, sorted by name. A Citus cluster
+    /// has one entry for each group. No member is contacted, and `scope` need not be set.
+    ///
+    /// @throws ClientException.InvalidConfiguration if the credentials do not allow reading the
+    ///   whole namespace, or the backend cannot list clusters
+    /// @throws ClientException.Unavailable if the DCS cannot be read
+    public List<ClusterId> clusterIds() {
+        SharedConnections connections = connections(settings());
+        try {
+            return connections.clusters(timeout);
+        } finally {
+            connections.release();
         }
-        ClusterDcs dcs = new ClusterDcs(name, group.apply(settings), settings, backends, clock);
-        return new ClusterClient(
-                new ClusterAccess(dcs, api, clock, sleeper, progress),
-                api,
-                new PrimaryTracker(name, dcs.group(), settings),
-                timeout);
+    }
+
+    /// Like [#clusterIds()], with the members and the health of each cluster. It asks all members.
+    /// The [#timeout] applies to the list, and to each request about a cluster.
+    public List<ClusterSummary> clusters() {
+        ClientSettings settings = settings();
+        SharedConnections connections = connections(settings);
+        try {
+            return connections.clusters(timeout).stream()
+                    .gather(Gatherers.windowFixed(CLUSTERS_AT_ONCE))
+                    .flatMap(some ->
+                            MemberFacts.concurrently(some, id -> summary(settings, id)).stream())
+                    .toList();
+        } finally {
+            connections.release();
+        }
+    }
+
+    private ClusterSummary summary(ClientSettings settings, ClusterId id) {
+        try (ClusterClient cluster = open(settings, id)) {
+            ClusterSnapshot seen = cluster.snapshot();
+            return new ClusterSummary(id, ClusterState.of(seen.group), cluster.health(seen));
+        }
+    }
+
+    private ClusterClient open(ClientSettings settings, ClusterId cluster) {
+        ConfigDocument document = settings.document();
+        return open(
+                new ClientSettings(
+                        cluster.group() == null ? document.with("citus", null) : document, names),
+                cluster.scope(),
+                cluster.group());
+    }
+
+    private ClusterClient open(ClientSettings settings, String name, @Nullable Integer citusGroup) {
+        SharedConnections connections = connections(settings);
+        try {
+            HttpMemberApi api =
+                    new HttpMemberApi(
+                            connections.members(), LocalMember.of(settings), names, progress, time);
+            if (!deferTls) {
+                api.load();
+            }
+            ClusterDcs dcs =
+                    new ClusterDcs(name, citusGroup, settings, backends(), connections, time);
+            return new ClusterClient(
+                    new ClusterAccess(dcs, api, time, sleeper, progress),
+                    api,
+                    new PrimaryTracker(name, citusGroup, settings),
+                    timeout);
+        } catch (RuntimeException e) {
+            connections.release();
+            throw e;
+        }
+    }
+
+    private ClientSettings settings() {
+        return new ClientSettings(configuration.apply(backends(), overrides), names);
+    }
+
+    private synchronized DcsProviders backends() {
+        if (providers == null) {
+            providers = DcsProviders.visibleTo(ClientBuilder.class.getClassLoader());
+        }
+        return providers;
+    }
+
+    /// Returns those of the open clients if they have the same settings. The caller releases them.
+    private synchronized SharedConnections connections(ClientSettings settings) {
+        SharedConnections wanted = new SharedConnections(settings, backends(), time);
+        if (shared == null || !shared.tryShare(wanted)) {
+            shared = wanted;
+        }
+        return shared;
     }
 }

@@ -6,14 +6,13 @@ import io.tamada.client.internal.PrimaryTracker;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.port.PlatformThreads;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the DCS on each change notification, and periodically in case a notification is lost.
+/// Reads the DCS on each change notification, and periodically in case a notification is lost. It
+/// has a thread only while it reads or calls its listener, and never two.
 final class ClusterWatch implements Subscription {
 
     private static final System.Logger LOG = System.getLogger(ClusterWatch.class.getName());
@@ -22,12 +21,16 @@ final class ClusterWatch implements Subscription {
     private final ClusterDcs dcs;
     private final PrimaryTracker.Listener listener;
     private final @Nullable ClusterListener outages;
-    private final Semaphore changed = new Semaphore(1);
     private final Subscription hints;
-    private final Thread thread;
+    private final Subscription polls;
     private volatile boolean closed;
 
-    // Used only by the thread.
+    // Guarded by this object's lock.
+    private boolean changed;
+    private boolean active;
+    private @Nullable Thread thread;
+
+    // Used only by the active thread.
     private @Nullable List<Object> reported;
     private boolean failing;
 
@@ -37,21 +40,49 @@ final class ClusterWatch implements Subscription {
         this.outages = outages;
         this.dcs = dcs;
         this.listener = listener;
-        hints = dcs.watch(_ -> changed.release());
-        thread = PlatformThreads.start("tamada-watch", this::follow);
+        hints = dcs.watch(_ -> wake());
+        polls = dcs.connections().every(POLL_INTERVAL, this::wake);
+        wake();
+    }
+
+    private void wake() {
+        synchronized (this) {
+            changed = true;
+            if (active || closed) {
+                return;
+            }
+            active = true;
+        }
+        dcs.connections().execute(this::follow);
     }
 
     private void follow() {
-        while (!closed && Sleeper.REAL_TIME.sleep(POLL_INTERVAL, changed)) {
-            changed.drainPermits();
+        Thread current = Thread.currentThread();
+        String idleName = current.getName();
+        current.setName("tamada-watch " + dcs.id());
+        while (takeChange()) {
             try {
                 seen(dcs.read());
             } catch (ClientException e) {
                 lost(e);
-            } catch (RuntimeException e) {
-                LOG.log(System.Logger.Level.WARNING, "Could not follow the cluster; retrying", e);
+            } catch (RuntimeException | Error e) {
+                if (!closed) {
+                    LOG.log(
+                            System.Logger.Level.WARNING,
+                            "Could not follow cluster " + dcs.id() + "; retrying",
+                            e);
+                }
             }
         }
+        current.setName(idleName);
+    }
+
+    /// Returns whether there is a reason to read the DCS. Otherwise the thread is given up.
+    private synchronized boolean takeChange() {
+        active = changed && !closed;
+        changed = false;
+        thread = active ? Thread.currentThread() : null;
+        return active;
     }
 
     private void seen(GroupView group) {
@@ -75,7 +106,8 @@ final class ClusterWatch implements Subscription {
         }
         LOG.log(
                 failing ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
-                "Could not read the DCS; retrying: {0}",
+                "Could not read cluster {0} from the DCS; retrying: {1}",
+                dcs.id(),
                 Errors.text(cause));
         ClusterListener told = outages;
         if (!failing && told != null) {
@@ -85,11 +117,17 @@ final class ClusterWatch implements Subscription {
     }
 
     /// A listener may use the client, whose exceptions are then no failure of this watch.
-    private static void tell(Runnable call) {
+    private void tell(Runnable call) {
+        if (closed) {
+            return;
+        }
         try {
             call.run();
         } catch (RuntimeException e) {
-            LOG.log(System.Logger.Level.WARNING, "A cluster listener failed", e);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "A listener of cluster " + dcs.id() + " failed",
+                    e);
         }
     }
 
@@ -115,6 +153,11 @@ final class ClusterWatch implements Subscription {
     public void close() {
         closed = true;
         hints.close();
-        thread.interrupt();
+        polls.close();
+        synchronized (this) {
+            if (thread != null) {
+                thread.interrupt();
+            }
+        }
     }
 }

@@ -17,6 +17,7 @@ import io.tamada.testkit.internal.ManualTime;
 import io.tamada.testkit.internal.StoreNetwork;
 import io.tamada.testkit.internal.Waiter;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
@@ -176,5 +177,25 @@ class ClusterClientFailuresTest {
         assertThatThrownBy(second::getConnection)
                 .isInstanceOf(SQLException.class)
                 .hasMessageContaining("client is closed");
+        assertThatThrownBy(client::members).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void aSwitchoverToNullIsNotOneToTheBestCandidate() throws ReflectiveOperationException {
+        Method to = SwitchoverRequest.class.getMethod("to", String.class);
+
+        assertThatThrownBy(() -> to.invoke(null, new Object[1]))
+                .hasCauseInstanceOf(NullPointerException.class);
+    }
+
+    @Test
+    void aBackendThatCannotListClustersIsNamed() {
+        ClientBuilder builder =
+                ClusterClient.fromConfig(Map.of("memory", Map.of("state", "up")))
+                        .providers(DcsProviders.of(new Memory()));
+
+        assertThatThrownBy(builder::clusterIds)
+                .isInstanceOf(ClientException.InvalidConfiguration.class)
+                .hasMessageContaining("the DCS backend 'memory' does not support that");
     }
 }

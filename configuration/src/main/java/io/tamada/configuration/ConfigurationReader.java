@@ -1,6 +1,7 @@
 package io.tamada.configuration;
 
 import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.model.ConfigDocument;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -37,6 +38,28 @@ public final class ConfigurationReader {
             Map<String, String> environment,
             DcsProviders providers) {
         return new ConfigurationReader(null, settings, environment, providers);
+    }
+
+    /// Creates a reader for a file whose values the application's settings override.
+    public static ConfigurationReader of(
+            Path file,
+            Supplier<Map<String, ?>> settings,
+            Map<String, String> environment,
+            DcsProviders providers) {
+        return new ConfigurationReader(file, settings, environment, providers);
+    }
+
+    /// Returns a reader in which these values override all sources, also the environment. The
+    /// supplier is called on each read.
+    public ConfigurationReader overriddenBy(Supplier<ConfigDocument> values) {
+        return new ConfigurationReader(this, sources.overriddenBy(values));
+    }
+
+    private ConfigurationReader(ConfigurationReader other, LocalSources sources) {
+        this.providers = other.providers;
+        this.catalogue = other.catalogue;
+        this.sources = sources;
+        this.absentFile = other.absentFile;
     }
 
     private ConfigurationReader(

@@ -3,13 +3,14 @@ package io.tamada.configuration;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.model.internal.SettingValues;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -22,17 +23,27 @@ final class LocalSources {
     private final @Nullable Path file;
     private final Environment environment;
     private final @Nullable Supplier<Map<String, ?>> settings;
+    private final Supplier<ConfigDocument> overrides;
 
     /// @param file a file or a directory; null to use only the environment
     LocalSources(@Nullable Path file, Environment environment) {
         this(file, environment, null);
     }
 
-    /// @param settings settings supplied by the application instead of a file
+    /// @param settings settings supplied by the application, which override the file
     LocalSources(
             @Nullable Path file,
             Environment environment,
             @Nullable Supplier<Map<String, ?>> settings) {
+        this(file, environment, settings, () -> ConfigDocument.EMPTY);
+    }
+
+    private LocalSources(
+            @Nullable Path file,
+            Environment environment,
+            @Nullable Supplier<Map<String, ?>> settings,
+            Supplier<ConfigDocument> overrides) {
+        this.overrides = overrides;
         this.settings = settings;
         this.file = file;
         this.environment = environment;
@@ -40,12 +51,17 @@ final class LocalSources {
 
     /// Returns the strict variant used by tools; see [Environment#strict()].
     LocalSources strict() {
-        return new LocalSources(file, environment.strict(), settings);
+        return new LocalSources(file, environment.strict(), settings, overrides);
     }
 
-    /// Returns a variant that reads only the environment.
+    /// Returns a variant in which these values override all sources.
+    LocalSources overriddenBy(Supplier<ConfigDocument> values) {
+        return new LocalSources(file, environment, settings, values);
+    }
+
+    /// Returns a variant that does not read the file.
     LocalSources withoutFile() {
-        return new LocalSources(null, environment);
+        return new LocalSources(null, environment, settings, overrides);
     }
 
     /// Reads the files and overrides them with the environment. An empty configuration is an error.
@@ -59,15 +75,52 @@ final class LocalSources {
 
     /// Like [#read], but allows an empty configuration.
     PlacedDocument given(Findings findings) {
-        return LegacyLayout.modern(asWritten(findings), environment.stores());
+        PlacedDocument written = LegacyLayout.modern(asWritten(findings), environment.stores());
+        return overridden(written, overrides.get().root(), findings);
+    }
+
+    /// A secret from code also replaces the name of that secret's file, and the reverse.
+    private static PlacedDocument overridden(
+            PlacedDocument base, Map<String, ?> values, Findings findings) {
+        if (values.isEmpty()) {
+            return base;
+        }
+        PlacedDocument patch = fromCode(values, findings);
+        ConfigDocument rest =
+                ConfigDocument.of(
+                        withoutOtherForms(base.document().root(), patch.document().root()));
+        return new PlacedDocument(base.source(), rest, base.spots()).patched(patch);
+    }
+
+    private static Map<String, @Nullable Object> withoutOtherForms(
+            Map<?, ?> base, Map<?, ?> patch) {
+        Map<String, @Nullable Object> rest = new LinkedHashMap<>();
+        base.forEach((key, value) -> {
+            String name = key.toString();
+            String other =
+                    name.endsWith("_file") ? name.replaceFirst("_file$", "") : name + "_file";
+            if (!patch.containsKey(other)) {
+                // PostgreSQL's parameters have no second form.
+                boolean nested = !name.equals("parameters");
+                rest.put(
+                        name,
+                        nested
+                                        && value instanceof Map<?, ?> section
+                                        && patch.get(name) instanceof Map<?, ?> part
+                                ? withoutOtherForms(section, part)
+                                : value);
+            }
+        });
+        return rest;
     }
 
     private PlacedDocument asWritten(Findings findings) {
         if (file != null || settings != null) {
+            Map<String, ?> values = settings == null ? Map.of() : settings.get();
             PlacedDocument own =
                     file != null
-                            ? files(file, findings)
-                            : fromCode(Objects.requireNonNull(settings).get(), findings);
+                            ? overridden(files(file, findings), values, findings)
+                            : fromCode(values, findings);
             PlacedDocument over = environment.settings(own.document(), findings);
             return over.document().root().isEmpty() ? own : own.patched(over);
         }
@@ -92,10 +145,15 @@ final class LocalSources {
     /// that text are dropped, because nobody can see it.
     private static PlacedDocument fromCode(Map<String, ?> settings, Findings findings) {
         Place whole = Place.of("settings");
+        String text;
+        try {
+            text = YamlWriter.block(ConfigDocument.of(settings).root());
+        } catch (SettingValues.Unsupported e) {
+            findings.refuse(whole, "", Errors.text(e));
+            return PlacedDocument.empty(whole);
+        }
         Findings unreadable = new Findings();
-        PlacedDocument read =
-                YamlReader.mapping(
-                        whole.source(), YamlWriter.block(JavaValues.plain(settings)), unreadable);
+        PlacedDocument read = YamlReader.mapping(whole.source(), text, unreadable);
         unreadable
                 .all()
                 .forEach(each ->

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.testkit.internal.ShelfConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -133,5 +134,49 @@ class LocalSourcesTest {
                 .singleElement()
                 .asString()
                 .contains("b.yml", "too many values");
+    }
+
+    @Test
+    void codeOverridesTheFileAndAReloadedValueAlsoTheEnvironment() throws IOException {
+        Path file =
+                Files.writeString(
+                        directory.resolve("node.yml"),
+                        """
+                        scope: file
+                        name: file
+                        restapi: {authentication: {username: admin, password_file: /missing}}
+                        """);
+        ConfigurationReader reader =
+                ConfigurationReader.of(
+                        file,
+                        () ->
+                                Map.of(
+                                        "scope",
+                                        "code",
+                                        "restapi",
+                                        Map.of("authentication", Map.of("password", "code"))),
+                        Map.of("PATRONI_NAME", "environment"),
+                        DcsProviders.of());
+
+        GivenSettings given = reader.given();
+        assertThat(given.findings()).isEmpty();
+        assertThat(given.document().at("scope")).isEqualTo("code");
+        assertThat(given.document().at("name")).isEqualTo("environment");
+        assertThat(given.document().section("restapi", "authentication").root())
+                .isEqualTo(Map.of("username", "admin", "password", "code"));
+        assertThat(
+                        reader.overriddenBy(() -> ConfigDocument.EMPTY.with("name", "reloaded"))
+                                .given()
+                                .document()
+                                .at("name"))
+                .isEqualTo("reloaded");
+    }
+
+    @Test
+    void anObjectOfAnUnknownClassIsRefused() {
+        assertThat(fromCode(Map.of("scope", new Object())).given().findings())
+                .singleElement()
+                .asString()
+                .contains("scope", "java.lang.Object");
     }
 }

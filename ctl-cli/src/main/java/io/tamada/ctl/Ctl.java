@@ -151,14 +151,19 @@ public final class Ctl implements AutoCloseable {
     private ClientBuilder client(
             @Nullable String name, @Nullable Integer group, Consumer<String> steps) {
         ClientBuilder builder =
-                ClusterClient.fromDocument(settings())
+                clients()
                         .scope(clusterName(name))
-                        .providers(providers())
-                        .inputNames(new OptionNames())
-                        .time(host.time(), host.sleeper())
-                        .progress(new ConsoleProgress(console(), steps, this::unanswered))
-                        .deferTls();
+                        .progress(new ConsoleProgress(console(), steps, this::unanswered));
         return group == null ? builder : builder.group(group);
+    }
+
+    /// Returns a builder for the configured DCS.
+    public ClientBuilder clients() {
+        return ClusterClient.fromDocument(settings())
+                .providers(providers())
+                .inputNames(new OptionNames())
+                .time(host.time(), host.sleeper())
+                .deferTls();
     }
 
     private Consumer<String> lines(Supplier<String> prefix) {

@@ -1,16 +1,21 @@
 package io.tamada.ctl;
 
+import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueDcs;
+import io.tamada.ha.dcs.ClusterId;
+import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreSetting.Kind;
+import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.internal.InMemoryStore;
 import io.tamada.testkit.internal.StoreNetwork;
 import io.tamada.testkit.internal.Waiter;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// A store in this process, found as every other backend is. The section's `id` says which.
@@ -72,5 +77,33 @@ public final class MemoryProvider implements DcsProvider {
                 store.connect(shelf.waiter(), shelf.network()),
                 context.member(),
                 context.timings().ttl());
+    }
+
+    @Override
+    public DcsConnection connect(DcsConnection.Context context) {
+        DcsConnection separate = DcsProvider.super.connect(context);
+        return new DcsConnection() {
+            @Override
+            public DistributedConfigStore open(ClusterId cluster) {
+                return separate.open(cluster);
+            }
+
+            @Override
+            public Listing clusters(Deadline by) {
+                Shelf shelf =
+                        Objects.requireNonNull(
+                                SHELVES.get(String.valueOf(context.settings().at("id"))));
+                return new Listing.Seen(
+                        shelf.stores().keySet().stream()
+                                .flatMap(base ->
+                                        KeyPaths.clusterOf(
+                                                context.namespace(), base + "/initialize")
+                                                .stream())
+                                .toList());
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 }

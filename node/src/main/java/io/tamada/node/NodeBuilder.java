@@ -5,6 +5,7 @@ import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.HaListener;
 import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.node.internal.NodeChecks;
 import io.tamada.node.internal.NodeHost;
@@ -13,11 +14,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Configures and starts a [TamadaNode].
@@ -26,7 +27,7 @@ public final class NodeBuilder {
     private static final System.Logger LOG = System.getLogger(NodeBuilder.class.getName());
 
     private final @Nullable Path file;
-    private final Map<String, @Nullable Object> settings;
+    private ConfigDocument settings;
     private final List<HaListener> listeners = new ArrayList<>();
     private Map<String, String> environment =
             Map.of("PATH", System.getenv().getOrDefault("PATH", ""));
@@ -35,37 +36,17 @@ public final class NodeBuilder {
 
     NodeBuilder(@Nullable Path file, Map<String, ?> settings) {
         this.file = file;
-        this.settings = new LinkedHashMap<>(settings);
+        this.settings = ConfigDocument.of(settings);
     }
 
-    /// Sets one value, such as `set("postgresql.listen", "0.0.0.0:5432")`. Pass a map for keys that
-    /// contain a dot.
+    /// Sets one value, such as `set("postgresql.listen", "0.0.0.0:5432")`. It overrides the file,
+    /// also after a reload. A secret may be a `char[]`, which is copied.
     ///
-    /// @throws IllegalStateException if the node is configured from a file
+    /// @param path a [dotted path][ConfigDocument#with]; pass a map for other keys with a dot
+    /// @throws IllegalArgumentException if the value's type is not [converted][ConfigDocument#of]
     public NodeBuilder set(String path, Object value) {
-        if (file != null) {
-            throw new IllegalStateException(
-                    path
-                            + ": this node is configured from "
-                            + file
-                            + "; set the value in that file, or override it with environment()");
-        }
-        put(settings, List.of(path.split("\\.", -1)), value);
+        settings = settings.with(path, Objects.requireNonNull(value, path));
         return this;
-    }
-
-    private static void put(
-            Map<String, @Nullable Object> section, List<String> path, Object value) {
-        if (path.size() == 1) {
-            section.put(path.getFirst(), value);
-            return;
-        }
-        Map<String, @Nullable Object> child = new LinkedHashMap<>();
-        if (section.get(path.getFirst()) instanceof Map<?, ?> existing) {
-            existing.forEach((key, item) -> child.put(String.valueOf(key), item));
-        }
-        put(child, path.subList(1, path.size()), value);
-        section.put(path.getFirst(), child);
     }
 
     /// Lets the `PATRONI_*` and `TAMADA_*` variables in this map override the configuration. By
@@ -114,15 +95,11 @@ public final class NodeBuilder {
                 providers != null
                         ? providers
                         : DcsProviders.visibleTo(NodeBuilder.class.getClassLoader());
-        AtomicReference<Map<String, ?>> given =
-                file == null && !settings.isEmpty()
-                        ? new AtomicReference<>(new LinkedHashMap<>(settings))
-                        : null;
+        AtomicReference<CodeSettings> code =
+                new AtomicReference<>(new CodeSettings(settings, ConfigDocument.EMPTY));
         ConfigurationReader reader =
-                given == null
-                        ? new ConfigurationReader(file, environment, backends)
-                        : ConfigurationReader.of(
-                                () -> Objects.requireNonNull(given.get()), environment, backends);
+                reader(() -> Objects.requireNonNull(code.get()).given().root(), backends)
+                        .overriddenBy(() -> Objects.requireNonNull(code.get()).reloaded());
         LocalConfiguration configuration = reader.read();
         List<Diagnostic> warnings = NodeChecks.beforeStart(configuration, environment);
         Listeners all = new Listeners();
@@ -134,10 +111,20 @@ public final class NodeBuilder {
                     new NodeWiring(reader, backends, configuration, host).start(all),
                     all,
                     threads,
-                    given);
+                    code,
+                    file == null && !settings.root().isEmpty());
         } catch (NodeException | IllegalArgumentException | IOException e) {
             String message = Errors.text(e).replaceAll("\\s*\\n\\s*", " ");
             throw new NodeException(new Redactor(configuration.secrets()).redacted(message), e);
         }
+    }
+
+    private ConfigurationReader reader(Supplier<Map<String, ?>> given, DcsProviders backends) {
+        if (settings.root().isEmpty()) {
+            return new ConfigurationReader(file, environment, backends);
+        }
+        return file == null
+                ? ConfigurationReader.of(given, environment, backends)
+                : ConfigurationReader.of(file, given, environment, backends);
     }
 }

@@ -1,13 +1,21 @@
 package io.tamada.node;
 
 import io.tamada.ha.HaListener;
+import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Metric;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.time.Deadline;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -26,19 +34,25 @@ import org.jspecify.annotations.Nullable;
 /// the lease guard stops a primary before its lease expires.
 public final class TamadaNode implements AutoCloseable {
 
+    private static final Duration POLL = Duration.ofMillis(50);
+
     private final RunningNode running;
     private final Listeners listeners;
     private final ApiThreads threads;
-    private final @Nullable AtomicReference<Map<String, ?>> settings;
+    private final AtomicReference<CodeSettings> settings;
+    private final boolean fromMap;
 
     /// Wraps a started node.
     ///
-    /// @param settings the source of the configuration; null if it is a file
+    /// @param settings read on each reload
+    /// @param fromMap false if the node is configured from a file or the environment
     TamadaNode(
             RunningNode running,
             Listeners listeners,
             ApiThreads threads,
-            @Nullable AtomicReference<Map<String, ?>> settings) {
+            AtomicReference<CodeSettings> settings,
+            boolean fromMap) {
+        this.fromMap = fromMap;
         this.running = running;
         this.listeners = listeners;
         this.threads = threads;
@@ -51,6 +65,8 @@ public final class TamadaNode implements AutoCloseable {
     }
 
     /// Returns a builder that reads nested maps with the same keys as the YAML file.
+    ///
+    /// @throws IllegalArgumentException if a value's type is not [converted][ConfigDocument#of]
     public static NodeBuilder fromConfig(Map<String, ?> settings) {
         return new NodeBuilder(null, settings);
     }
@@ -64,6 +80,43 @@ public final class TamadaNode implements AutoCloseable {
     /// Returns the current state without blocking.
     public NodeStatus status() {
         return NodeStatus.of(running.agent());
+    }
+
+    /// Waits until PostgreSQL runs and accepts connections, as the primary or as a standby. A new
+    /// standby is cloned first.
+    ///
+    /// @throws NodeException if the time passes or the node terminates first; the message has its
+    ///   state and its alarm. After a timeout the node keeps running
+    public NodeStatus awaitRunning(Duration limit) throws NodeException, InterruptedException {
+        Deadline by = Deadline.after(running.agent().time(), limit);
+        while (true) {
+            NodeStatus now = status();
+            if (running.ended().isDone()) {
+                throw new NodeException("the node has terminated; its last status was " + now);
+            }
+            if (isServing(now)) {
+                return now;
+            }
+            if (by.hasPassed()) {
+                throw new NodeException(
+                        "PostgreSQL does not accept connections after %d s; the status is %s"
+                                .formatted(limit.toSeconds(), now));
+            }
+            TimeUnit.NANOSECONDS.sleep(by.within(POLL).remaining().toNanos());
+        }
+    }
+
+    /// The server of a bootstrap is still being set up, and a leader's may still be read-only.
+    private boolean isServing(NodeStatus now) {
+        HaStatus details = now.details();
+        boolean promoting =
+                details.isLeaderAt(running.agent().time().nanos())
+                        && now.role() != MemberRole.STANDBY_LEADER
+                        && !now.primary();
+        return now.state() == PostgresState.RUNNING
+                && details.postgres().running() != null
+                && details.task() == null
+                && (!promoting || details.settings().paused());
     }
 
     /// Returns the document of `GET /patroni` as maps, lists, strings, numbers and booleans, which
@@ -102,11 +155,30 @@ public final class TamadaNode implements AutoCloseable {
     /// @throws NodeException if they are rejected; the previous settings stay in effect
     /// @throws IllegalStateException if the node is configured from a file or the environment
     public synchronized void reload(Map<String, ?> changed) throws NodeException {
-        if (settings == null) {
+        if (!fromMap) {
             throw new IllegalStateException(
                     "this node is configured from a file or the environment; change the settings there and call reload()");
         }
-        Map<String, ?> before = settings.getAndSet(changed);
+        reloadWith(new CodeSettings(ConfigDocument.of(changed), ConfigDocument.EMPTY));
+    }
+
+    /// Changes one value and applies the configuration, for example to rotate a password. The value
+    /// overrides the file and the environment until the node terminates or [#reload(Map)] is
+    /// called.
+    ///
+    /// @param path as for [NodeBuilder#set]
+    /// @throws NodeException if it is rejected; the previous value stays in effect
+    /// @throws IllegalArgumentException if the value's type is not [converted][ConfigDocument#of]
+    public synchronized void reload(String path, Object value) throws NodeException {
+        CodeSettings now = Objects.requireNonNull(settings.get());
+        reloadWith(
+                new CodeSettings(
+                        now.given(),
+                        now.reloaded().with(path, Objects.requireNonNull(value, path))));
+    }
+
+    private void reloadWith(CodeSettings changed) throws NodeException {
+        CodeSettings before = settings.getAndSet(changed);
         try {
             reload();
         } catch (NodeException e) {

@@ -5,9 +5,9 @@ import io.tamada.client.InputNames;
 import io.tamada.client.Reason;
 import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.dcs.peer.MemberIdentity;
+import io.tamada.ha.dcs.ClusterId;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DcsKey;
-import io.tamada.ha.dcs.DcsProvider;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Precondition;
@@ -20,12 +20,12 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Problem;
-import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +56,7 @@ public final class ClusterDcs implements AutoCloseable {
     private final @Nullable Integer group;
     private final ClientSettings settings;
     private final DcsProviders providers;
+    private final SharedConnections connections;
     private final TimeSource time;
     private final Map<Integer, DistributedConfigStore> stores;
     private final Map<Integer, ClusterView> lastRead;
@@ -65,12 +66,15 @@ public final class ClusterDcs implements AutoCloseable {
     /// Whether a read of this call has found the cluster.
     private volatile boolean found;
 
+    /// @param connections released when this is closed
     public ClusterDcs(
             String name,
             @Nullable Integer group,
             ClientSettings settings,
             DcsProviders providers,
+            SharedConnections connections,
             TimeSource time) {
+        this.connections = connections;
         this.name = name;
         this.group = group;
         this.settings = settings;
@@ -88,6 +92,7 @@ public final class ClusterDcs implements AutoCloseable {
         group = shared.group;
         settings = shared.settings;
         providers = shared.providers;
+        connections = shared.connections;
         time = shared.time;
         stores = shared.stores;
         lastRead = shared.lastRead;
@@ -97,6 +102,15 @@ public final class ClusterDcs implements AutoCloseable {
 
     public CallLimit limit() {
         return limit;
+    }
+
+    public SharedConnections connections() {
+        return connections;
+    }
+
+    /// Returns the cluster, or the group that is addressed.
+    public ClusterId id() {
+        return new ClusterId(name, addressed());
     }
 
     public String name() {
@@ -194,7 +208,7 @@ public final class ClusterDcs implements AutoCloseable {
         try {
             long begun = time.nanos();
             DistributedConfigStore store = store(number);
-            return switch (store.read(deadlineAfterOpening(time.nanos() - begun))) {
+            return switch (store.read(deadline(settings, time, limit, time.nanos() - begun))) {
                 case ReadResult.Seen(var view) -> {
                     lastRead.put(Objects.requireNonNullElse(number, COORDINATOR), view);
                     GroupView seen = GroupView.of(number, view);
@@ -341,55 +355,40 @@ public final class ClusterDcs implements AutoCloseable {
 
     /// The first call loads about five times as much code as opening the client did. On an
     /// overloaded host, that alone would use up the timeout.
-    private Deadline deadlineAfterOpening(long openingNanos) {
-        Deadline usual = deadline();
+    static Deadline deadline(
+            ClientSettings settings, TimeSource time, CallLimit limit, long openingNanos) {
         Duration loading = Duration.ofNanos(Math.min(10 * openingNanos, LOADING_MAX.toNanos()));
-        return loading.compareTo(usual.remaining()) > 0
-                ? Deadline.after(time, limit.cap(loading))
-                : usual;
+        return Deadline.after(
+                time,
+                limit.cap(
+                        Collections.max(
+                                List.of(settings.timings().retryTimeout(), TIMEOUT_MIN, loading))));
     }
 
     private Deadline deadline() {
-        Duration timeout = settings.timings().retryTimeout();
-        return Deadline.after(
-                time, limit.cap(timeout.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : timeout));
+        return deadline(settings, time, limit, 0);
     }
 
     private DistributedConfigStore store(@Nullable Integer number) {
         synchronized (stores) {
             if (closed.get()) {
-                throw new ClientException("The client is closed");
+                throw SharedConnections.closedClient();
             }
-            return stores.computeIfAbsent(number == null ? -1 : number, _ -> open(number));
-        }
-    }
-
-    private DistributedConfigStore open(@Nullable Integer number) {
-        String section = section();
-        try {
-            return providers
-                    .forSection(section)
-                    .open(
-                            new DcsProvider.Context(
-                                    settings.document().section(section),
-                                    settings.namespace(),
-                                    name,
-                                    null,
-                                    number,
-                                    settings.timings(),
-                                    time));
-        } catch (IllegalArgumentException e) {
-            throw new ClientException.InvalidConfiguration(
-                    "Could not open the DCS: " + Errors.text(e), e);
+            return stores.computeIfAbsent(
+                    number == null ? -1 : number,
+                    _ -> connections.open(new ClusterId(name, number)));
         }
     }
 
     @Override
     public void close() {
         synchronized (stores) {
-            closed.set(true);
+            if (closed.getAndSet(true)) {
+                return;
+            }
             stores.values().forEach(DistributedConfigStore::close);
             stores.clear();
+            connections.release();
         }
     }
 }

@@ -38,8 +38,6 @@ import org.jspecify.annotations.Nullable;
 /// [MemberApi] over HTTP. Slow calls report their progress to the listener.
 public final class HttpMemberApi implements MemberApi, AutoCloseable {
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-
     /// These reads need no permission, and show whether the published address works.
     private static final Set<String> STATUS = Set.of("patroni", "health", "live");
 
@@ -53,34 +51,24 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     private final ProgressListener progress;
     private final TimeSource time;
     private final Duration connectTimeout;
-    private @Nullable HttpLine client;
-    private @Nullable HttpLine localClient;
-    private boolean closed;
+    private final MemberLines lines;
+    private volatile boolean closed;
 
+    /// @param lines not closed with this object, because other clients may share them
     public HttpMemberApi(
-            RestAccess access,
+            MemberLines lines,
             @Nullable LocalMember local,
             InputNames names,
             ProgressListener progress,
             TimeSource time) {
-        this(access, local, names, progress, time, CONNECT_TIMEOUT);
-    }
-
-    /// @param connectTimeout includes the TLS handshake
-    HttpMemberApi(
-            RestAccess access,
-            @Nullable LocalMember local,
-            InputNames names,
-            ProgressListener progress,
-            TimeSource time,
-            Duration connectTimeout) {
-        this.access = access;
+        this.lines = lines;
+        this.access = lines.access();
         this.local = local;
         this.login = new MemberLogin(access.credentials(), !access.insecure());
         this.names = names;
         this.progress = progress;
         this.time = time;
-        this.connectTimeout = connectTimeout;
+        this.connectTimeout = lines.connectTimeout();
     }
 
     /// Reads the certificates now, and not at the first request.
@@ -90,23 +78,16 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         HttpLine _ = client();
     }
 
-    private synchronized HttpLine client() {
+    private HttpLine client() {
         if (closed) {
-            throw new ClientException("The client is closed");
+            throw SharedConnections.closedClient();
         }
-        if (client == null) {
-            client = new HttpLine(Tls.context(access), connectTimeout);
-        }
-        return client;
+        return lines.published();
     }
 
-    /// The member's certificate need not name the address at which it listens.
-    private synchronized HttpLine localClient() {
+    private HttpLine localClient() {
         HttpLine _ = client();
-        if (localClient == null) {
-            localClient = new HttpLine(Tls.withoutHostName(access), connectTimeout);
-        }
-        return localClient;
+        return lines.local();
     }
 
     @Override
@@ -419,13 +400,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
+    public void close() {
         closed = true;
-        if (client != null) {
-            client.close();
-        }
-        if (localClient != null) {
-            localClient.close();
-        }
     }
 }

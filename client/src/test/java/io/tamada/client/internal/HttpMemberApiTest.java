@@ -59,14 +59,14 @@ class HttpMemberApiTest {
 
     private static RestReply call(
             String method, RestAccess access, @Nullable String url, Duration timeout) {
-        try (HttpMemberApi api =
-                new HttpMemberApi(
-                        access,
-                        null,
-                        InputNames.API,
-                        ProgressListener.NONE,
-                        new SystemTime(),
-                        LONG)) {
+        try (MemberLines lines = new MemberLines(access, LONG);
+                HttpMemberApi api =
+                        new HttpMemberApi(
+                                lines,
+                                null,
+                                InputNames.API,
+                                ProgressListener.NONE,
+                                new SystemTime())) {
             return api.call(member(url), method, "restart", Map.of("a", 1), timeout);
         }
     }
@@ -242,14 +242,14 @@ class HttpMemberApiTest {
     }
 
     private static RestReply restart(RestAccess access, LocalMember local, String url) {
-        try (HttpMemberApi api =
-                new HttpMemberApi(
-                        access,
-                        local,
-                        InputNames.API,
-                        ProgressListener.NONE,
-                        new SystemTime(),
-                        LONG)) {
+        try (MemberLines lines = new MemberLines(access, LONG);
+                HttpMemberApi api =
+                        new HttpMemberApi(
+                                lines,
+                                local,
+                                InputNames.API,
+                                ProgressListener.NONE,
+                                new SystemTime())) {
             return api.call(member(url), "POST", "restart", null, LONG);
         }
     }

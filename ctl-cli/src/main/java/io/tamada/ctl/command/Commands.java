@@ -21,6 +21,7 @@ public final class Commands {
 
     static {
         add("chaos", ChaosCommand.class, ChaosCommand::new);
+        add("clusters", ClustersCommand.class, ClustersCommand::new);
         add("completion", CompletionCommand.class, CompletionCommand::new);
         add("configure", ConfigureCommand.class, ConfigureCommand::new);
         add("demote-cluster", DemoteClusterCommand.class, DemoteClusterCommand::new);

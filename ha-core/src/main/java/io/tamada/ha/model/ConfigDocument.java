@@ -1,5 +1,6 @@
 package io.tamada.ha.model;
 
+import io.tamada.ha.model.internal.SettingValues;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -20,9 +21,14 @@ public final class ConfigDocument {
     private final Map<String, @Nullable Object> root;
 
     private ConfigDocument(Map<String, ? extends @Nullable Object> root) {
-        this.root = frozenMap(root);
+        this.root = SettingValues.mapping(root);
     }
 
+    /// Copies a tree. A `char[]`, a path, a URI or an enum constant becomes a string, an array a
+    /// list, and a `Duration` seconds or, for PostgreSQL, a text with a unit.
+    ///
+    /// @throws IllegalArgumentException for a value of a type that is not converted; the message
+    ///   names its key and its class
     public static ConfigDocument of(Map<String, ? extends @Nullable Object> root) {
         return root.isEmpty() ? EMPTY : new ConfigDocument(root);
     }
@@ -89,7 +95,8 @@ public final class ConfigDocument {
     ///
     /// @param value null deletes the key, and the parents that become empty
     public ConfigDocument with(String path, @Nullable Object value) {
-        return with(List.of(keys(path)), value);
+        List<String> keys = List.of(keys(path));
+        return with(keys, SettingValues.value(keys, value));
     }
 
     private static String[] keys(String path) {
@@ -134,26 +141,6 @@ public final class ConfigDocument {
         Map<String, @Nullable Object> typed = new LinkedHashMap<>();
         map.forEach((k, v) -> typed.put(String.valueOf(k), v));
         return of(typed);
-    }
-
-    private static Map<String, @Nullable Object> frozenMap(Map<?, ?> map) {
-        Map<String, @Nullable Object> copy = new LinkedHashMap<>();
-        map.forEach((k, v) -> copy.put(String.valueOf(k), frozen(v)));
-        return Collections.unmodifiableMap(copy);
-    }
-
-    private static @Nullable Object frozen(@Nullable Object value) {
-        return switch (value) {
-            case Map<?, ?> map -> frozenMap(map);
-            case List<?> list ->
-                    Collections.unmodifiableList(
-                            list.stream()
-                                    .map(ConfigDocument::frozen)
-                                    .collect(ArrayList::new, List::add, List::addAll));
-            case Integer n -> Long.valueOf(n);
-            case Float n -> Double.valueOf(n);
-            case null, default -> value;
-        };
     }
 
     @Override

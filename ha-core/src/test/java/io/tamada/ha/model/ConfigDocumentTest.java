@@ -3,6 +3,8 @@ package io.tamada.ha.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -93,5 +95,36 @@ class ConfigDocumentTest {
     @Test
     void a_document_does_not_show_its_values() {
         assertThat(document("password", "secret").toString()).doesNotContain("secret");
+    }
+
+    @Test
+    void valuesOfListedTypesAreConverted() {
+        ConfigDocument given =
+                ConfigDocument.EMPTY
+                        .with("password", "secret".toCharArray())
+                        .with("postgresql.pg_hba", new String[] {"a", "b"})
+                        .with("postgresql.data_dir", Path.of("/data"))
+                        .with("ttl", Duration.ofSeconds(20))
+                        .with("postgresql.parameters.statement_timeout", Duration.ofMillis(1500));
+
+        assertThat(given.at("password")).isEqualTo("secret");
+        assertThat(given.at("postgresql.pg_hba")).isEqualTo(List.of("a", "b"));
+        assertThat(given.at("postgresql.data_dir")).isEqualTo("/data");
+        assertThat(given.at("ttl")).isEqualTo(20L);
+        assertThat(given.at("postgresql.parameters.statement_timeout")).isEqualTo("1500ms");
+    }
+
+    @Test
+    void anyOtherObjectIsRefusedWithItsKeyAndClassButWithoutItsText() {
+        record Secret(String value) {}
+
+        assertThatThrownBy(() ->
+                        ConfigDocument.of(
+                                Map.of("etcd3", Map.of("password", new Secret("sesame")))))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("etcd3.password", Secret.class.getName())
+                .hasMessageNotContaining("sesame");
+        assertThatThrownBy(() -> ConfigDocument.EMPTY.with("a.b", List.of(new byte[1])))
+                .hasMessageContainingAll("a.b", "byte[]");
     }
 }
