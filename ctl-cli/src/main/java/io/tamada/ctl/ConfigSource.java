@@ -5,7 +5,6 @@ import io.tamada.configuration.GivenSettings;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.internal.Errors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +85,7 @@ public record ConfigSource(Map<String, String> environment, Path home, DcsProvid
         try {
             return Input.text(file);
         } catch (Input.Refused e) {
-            throw new CtlError(file + ": " + Errors.text(e));
+            throw new CtlError(file + ": " + CtlError.text(e));
         } catch (IOException e) {
             throw new CtlError(
                     "%s: cannot read the file; check that it exists and is readable"

@@ -1,5 +1,9 @@
 package io.tamada.ctl;
 
+import java.util.Objects;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.AccessDeniedException;
 import io.tamada.client.ClientException;
 import io.tamada.client.OperationResult;
 
@@ -9,6 +13,19 @@ public final class CtlError extends ClientException {
 
     public CtlError(String message) {
         super(message);
+    }
+
+    /// Returns the reason of a failure for the user, also if the exception has no message.
+    public static String text(Throwable failure) {
+        return switch (failure) {
+            case AccessDeniedException denied -> "'" + denied.getFile() + "': permission denied";
+            case NoSuchFileException missing ->
+                    "'" + missing.getFile() + "': no such file or directory";
+            case FileSystemException file when file.getReason() == null -> file.toString();
+            default ->
+                    Objects.requireNonNullElse(
+                            failure.getMessage(), failure.getClass().getSimpleName());
+        };
     }
 
     /// Ends a command with the message of an operation that has not succeeded.

@@ -10,7 +10,6 @@ import io.tamada.ctl.terminal.Console;
 import io.tamada.ctl.terminal.ConsoleWriter;
 import io.tamada.ctl.terminal.TerminalConsole;
 import io.tamada.ha.limits.Input;
-import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.SystemTime;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -141,7 +140,7 @@ public final class CtlMain implements Runnable {
         console.printError("Usage: " + usage);
         console.printError("Try '" + path + " --help' for help.");
         console.printError("");
-        console.printError("Error: " + Errors.text(e));
+        console.printError("Error: " + CtlError.text(e));
         return CommandLine.ExitCode.USAGE;
     }
 
@@ -150,7 +149,7 @@ public final class CtlMain implements Runnable {
         switch (e) {
             case CtlError.Aborted _, ClientException.Interrupted _ ->
                     console.printError("Aborted!");
-            case ClientException error -> console.printError("Error: " + Errors.text(error));
+            case ClientException error -> console.printError("Error: " + CtlError.text(error));
             case CtlError.OutputClosed _ -> {}
             default -> {
                 ToolLog.unexpected(e);

@@ -14,7 +14,6 @@ import io.tamada.ctl.HostEnvironment;
 import io.tamada.ctl.sql.SqlClient;
 import io.tamada.ctl.terminal.ConsoleProgress;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.TimeSource;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -190,7 +189,7 @@ public final class ChaosRun implements AutoCloseable {
         } catch (ClientException e) {
             throw new CtlError(
                     "The agent of %s does not report its process ID; this fault needs a Tamada member: %s"
-                            .formatted(leader.name(), Errors.text(e)));
+                            .formatted(leader.name(), CtlError.text(e)));
         }
     }
 
@@ -227,7 +226,7 @@ public final class ChaosRun implements AutoCloseable {
             throw new ClientException(
                     "%s: a superuser connection is required: %s; see --username and --password"
                             .formatted(
-                                    leader.name(), Errors.text(e).lines().findFirst().orElse("")));
+                                    leader.name(), CtlError.text(e).lines().findFirst().orElse("")));
         }
     }
 
@@ -287,7 +286,7 @@ public final class ChaosRun implements AutoCloseable {
         try (Connection connection = client.connect(address(leader))) {
             return written.lost(ChaosWriter.stored(connection)).size();
         } catch (SQLException e) {
-            progress.warning("could not count the rows: " + Errors.text(e));
+            progress.warning("could not count the rows: " + CtlError.text(e));
             return lostBefore;
         }
     }

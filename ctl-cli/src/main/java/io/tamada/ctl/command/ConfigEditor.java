@@ -7,7 +7,6 @@ import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.YamlText;
 import io.tamada.ctl.terminal.Executables;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.internal.Errors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,7 +28,7 @@ record ConfigEditor(Ctl ctl) {
             Files.writeString(file, YamlText.of(before.root()));
         } catch (IOException e) {
             throw new CtlError(
-                    "Could not create a temporary file for the editor: " + Errors.text(e));
+                    "Could not create a temporary file for the editor: " + CtlError.text(e));
         }
         run(editor, file);
         ConfigDocument after;
@@ -38,7 +37,7 @@ record ConfigEditor(Ctl ctl) {
         } catch (ClientException e) {
             throw new CtlError(
                     "%s. Nothing was changed. Your edits were saved; correct them and apply them with --replace %s"
-                            .formatted(Errors.text(e), file));
+                            .formatted(CtlError.text(e), file));
         }
         delete(file);
         return after;
@@ -72,7 +71,7 @@ record ConfigEditor(Ctl ctl) {
                             .waitFor();
         } catch (IOException e) {
             delete(file);
-            throw new CtlError("Could not start the editor: " + Errors.text(e));
+            throw new CtlError("Could not start the editor: " + CtlError.text(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CtlError.Aborted();

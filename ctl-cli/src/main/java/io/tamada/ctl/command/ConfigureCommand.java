@@ -5,7 +5,6 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.YamlText;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -107,7 +106,7 @@ final class ConfigureCommand extends CtlCommand {
             }
             Files.write(file, List.of(text.stripTrailing()));
         } catch (IOException e) {
-            throw new CtlError("Could not write %s: %s".formatted(file, Errors.text(e)));
+            throw new CtlError("Could not write %s: %s".formatted(file, CtlError.text(e)));
         }
     }
 }

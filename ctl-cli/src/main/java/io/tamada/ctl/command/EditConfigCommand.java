@@ -1,5 +1,6 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.UserInput;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import io.tamada.client.ClusterClient;
@@ -137,6 +138,9 @@ final class EditConfigCommand extends CtlCommand {
                 check ? ConfigTrial.ALWAYS : force ? ConfigTrial.NONE : ConfigTrial.IF_NEEDED;
         Operation<ConfigCheck> edit =
                 target.prepare().editConfig(before -> edited(target, before, edits), trial);
+        if (!quiet) {
+            show(edit.plan());
+        }
         if (check) {
             console().print(ConfigText.check(edit.plan(), Colors.of(ctl.host())));
             console().line("Nothing was changed");
@@ -203,7 +207,7 @@ final class EditConfigCommand extends CtlCommand {
         }
     }
 
-    /// Returns the new configuration, and shows the change.
+    /// Returns the new configuration.
     private ConfigDocument edited(ClusterClient target, ConfigDocument before, boolean edits) {
         ConfigDocument after;
         if (undo) {
@@ -219,10 +223,6 @@ final class EditConfigCommand extends CtlCommand {
         }
         original = before;
         edited = after;
-        // A change that is too large is refused later. Showing it would take minutes.
-        if (!quiet && ConfigLimit.objection(before, after) == null) {
-            show(before, after);
-        }
         return after;
     }
 
@@ -267,11 +267,7 @@ final class EditConfigCommand extends CtlCommand {
 
     /// Refuses an empty replacement before further options add to it.
     private ConfigDocument replacing(ConfigDocument before, ConfigDocument replacement) {
-        String objection = EmptyConfig.objection(before, replacement);
-        if (objection != null) {
-            throw new CtlError(objection);
-        }
-        ConfigDocument kept = ReplicationChoice.kept(before, replacement);
+        ConfigDocument kept = UserInput.replacement(before, replacement);
         if (!kept.equals(replacement)) {
             ctl.remark(
                     "Keeping synchronous_mode and its settings. To turn it off, set it to false.");
@@ -280,13 +276,13 @@ final class EditConfigCommand extends CtlCommand {
     }
 
     /// Only the operator's own edit is shown with its secrets.
-    private void show(ConfigDocument before, ConfigDocument after) {
-        if (after.equals(before)) {
+    private void show(ConfigCheck plan) {
+        if (edited.equals(original)) {
             console().line(check ? "No change: checking the present configuration" : "Not changed");
         } else if (undo || check) {
-            ConfigDifference.between(before, after).forEach(console()::line);
+            plan.changes().forEach(console()::line);
         } else {
-            new Pager(ctl).show(diff(before, after));
+            new Pager(ctl).show(diff(original, edited));
         }
     }
 

@@ -15,7 +15,6 @@ import io.tamada.ctl.sql.SqlClient;
 import io.tamada.ctl.sql.SqlValues;
 import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.internal.Errors;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -146,7 +145,7 @@ final class QueryCommand extends CtlCommand {
             if (lastRead == null) {
                 throw e;
             }
-            console().printError("Warning: " + Errors.text(e) + "; using the last known members");
+            console().printError("Warning: " + CtlError.text(e) + "; using the last known members");
         }
         if (ctl.exitsStrictly() && lastRead.stream().noneMatch(ClusterSnapshot::exists)) {
             target.requireCluster();

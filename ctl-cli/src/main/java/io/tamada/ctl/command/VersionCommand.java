@@ -1,5 +1,6 @@
 package io.tamada.ctl.command;
 
+import io.tamada.ctl.CtlError;
 import io.tamada.client.ClientException;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
@@ -7,7 +8,6 @@ import io.tamada.client.MemberVersions;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.internal.Errors;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +88,7 @@ final class VersionCommand extends CtlCommand {
             throw e;
         } catch (ClientException e) {
             outcome = Outcome.REFUSED;
-            return "failed to get version: " + Errors.text(e);
+            return "failed to get version: " + CtlError.text(e);
         }
     }
 }

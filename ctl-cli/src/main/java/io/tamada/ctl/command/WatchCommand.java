@@ -1,5 +1,6 @@
 package io.tamada.ctl.command;
 
+import io.tamada.ctl.CtlError;
 import io.tamada.client.ClientException;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
@@ -8,7 +9,6 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.LiveScreen;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.ha.dcs.Subscription;
-import io.tamada.ha.model.internal.Errors;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -72,7 +72,7 @@ final class WatchCommand extends CtlCommand {
             ClusterSnapshot view = target.snapshot();
             news = screen.see(ctl.host().time().wall(), view, target.reports(view.members()));
         } catch (ClientException e) {
-            news = screen.lost(ctl.host().time().wall(), Errors.text(e));
+            news = screen.lost(ctl.host().time().wall(), CtlError.text(e));
         }
         if (terminal) {
             String text =

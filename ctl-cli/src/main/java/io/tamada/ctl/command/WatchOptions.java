@@ -3,7 +3,6 @@ package io.tamada.ctl.command;
 import io.tamada.client.ClientException;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
-import io.tamada.ha.model.internal.Errors;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -38,7 +37,7 @@ final class WatchOptions {
             try {
                 round.run();
             } catch (ClientException e) {
-                ctl.console().printError("Error: " + Errors.text(e));
+                ctl.console().printError("Error: " + CtlError.text(e));
             }
         } while (ctl.host().sleeper().sleep(period));
     }

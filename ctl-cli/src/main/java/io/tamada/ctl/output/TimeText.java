@@ -1,7 +1,7 @@
 package io.tamada.ctl.output;
 
+import io.tamada.client.UserInput;
 import io.tamada.ctl.CtlError;
-import io.tamada.dcs.internal.Timestamps;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// Parses and formats timestamps and durations.
 public final class TimeText {
 
-    private static final Pattern OFFSET =
-            Pattern.compile(".*:\\d{2}.*?([-+]\\d{2})(?::?(\\d{2}))?\\s*$");
     private static final Pattern AGE = Pattern.compile("(\\d+)\\s*(s|min|m|h|d)?");
 
     private TimeText() {}
@@ -35,7 +33,10 @@ public final class TimeText {
 
     /// `2050-01-01T12:00:00+02:00`, in the operator's zone.
     static String iso(Instant timestamp, ZoneId zone) {
-        return Timestamps.iso(timestamp.atZone(zone).toOffsetDateTime());
+        String fraction = timestamp.getNano() / 1000 == 0 ? "" : ".SSSSSS";
+        return format(
+                "uuuu-MM-dd'T'HH:mm:ss" + fraction + "xxx",
+                timestamp.atZone(zone).toOffsetDateTime());
     }
 
     /// The time one hour from now, as an example for a prompt.
@@ -52,36 +53,10 @@ public final class TimeText {
     /// Parses a scheduled time. A time without a zone is in the user's zone.
     ///
     /// @return null for an empty text or `now`
-    /// @throws CtlError if the text is invalid
     public static @Nullable OffsetDateTime schedule(String text, ZoneId zone) {
-        String trimmed = text.strip();
-        if (trimmed.isEmpty() || trimmed.equalsIgnoreCase("now")) {
-            return null;
-        }
-        if (Timestamps.lacksZone(trimmed)) {
-            return LocalDateTime.ofInstant(parsed(trimmed + " +00:00", text), ZoneOffset.UTC)
-                    .atZone(zone)
-                    .toOffsetDateTime();
-        }
-        return parsed(trimmed, text).atOffset(offset(trimmed));
-    }
-
-    private static Instant parsed(String complete, String asWritten) {
-        return Timestamps.parse(complete)
-                .orElseThrow(() ->
-                        new CtlError(
-                                "Unable to parse scheduled timestamp (%s). It should be in an unambiguous format (e.g. ISO 8601)"
-                                        .formatted(asWritten)));
-    }
-
-    /// Keeps the given offset, so that the schedule is displayed as it was entered.
-    private static ZoneOffset offset(String text) {
-        Matcher m = OFFSET.matcher(text);
-        if (!m.matches()) {
-            return ZoneOffset.UTC;
-        }
-        String minutes = m.group(2);
-        return ZoneOffset.of(m.group(1) + ":" + (minutes == null ? "00" : minutes));
+        return text.isBlank() || text.strip().equalsIgnoreCase("now")
+                ? null
+                : UserInput.scheduledTime(text, zone);
     }
 
     /// Parses a duration such as `90`, `30min`, `1h` or `2d`; the default unit is seconds.

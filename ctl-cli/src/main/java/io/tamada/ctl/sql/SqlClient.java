@@ -1,11 +1,11 @@
 package io.tamada.ctl.sql;
 
+import io.tamada.ctl.CtlError;
 import io.tamada.client.ClientException;
 import io.tamada.client.ServerAddress;
 import io.tamada.dcs.libpq.DriverSecurity;
 import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.dcs.zone.ZoneAliases;
-import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import java.security.GeneralSecurityException;
 import java.sql.Connection;
@@ -78,7 +78,7 @@ public record SqlClient(
                 throw new ClientException(
                         "No PostgreSQL driver is installed: add the jar 'postgresql' to the class path");
             }
-            return new Result.NotSent(Errors.text(e).replace('\n', ' '));
+            return new Result.NotSent(CtlError.text(e).replace('\n', ' '));
         }
     }
 
@@ -131,7 +131,7 @@ public record SqlClient(
             }
             return last;
         } catch (SQLException e) {
-            return new Result.Failed(Objects.requireNonNullElse(e.getSQLState(), Errors.text(e)));
+            return new Result.Failed(Objects.requireNonNullElse(e.getSQLState(), CtlError.text(e)));
         }
     }
 

@@ -2,7 +2,6 @@ package io.tamada.ctl.terminal;
 
 import io.tamada.ctl.CtlError;
 import io.tamada.ha.limits.Input;
-import io.tamada.ha.model.internal.Errors;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -128,6 +127,6 @@ public final class TerminalConsole implements Console {
     }
 
     private static CtlError unreadable(IOException e) {
-        return new CtlError("standard input: " + Errors.text(e));
+        return new CtlError("standard input: " + CtlError.text(e));
     }
 }
