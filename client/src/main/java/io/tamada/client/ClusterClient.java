@@ -25,6 +25,8 @@ import io.tamada.dcs.plan.Candidate;
 import io.tamada.dcs.plan.internal.Candidates;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.Subscription;
+import io.tamada.ha.limits.UnreadConfig;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.TimelineHistory;
@@ -361,12 +363,18 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /// Returns the dynamic configuration.
+    ///
+    /// @throws ClientException.InvalidRequest if it is too large or not UTF-8
     public ConfigDocument config() {
         return config(callOnCluster());
     }
 
     private static ConfigDocument config(ClusterAccess access) {
-        Versioned<ConfigDocument> stored = access.dcs().read().view().config();
+        ClusterView view = access.dcs().read().view();
+        if (view.unreadConfig() != null) {
+            throw new InvalidRequest(Reason.NOT_READY, UnreadConfig.REFUSAL);
+        }
+        Versioned<ConfigDocument> stored = view.config();
         return stored == null ? ConfigDocument.EMPTY : stored.value();
     }
 

@@ -1,11 +1,11 @@
 package io.tamada.ctl;
 
-import java.util.Objects;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.AccessDeniedException;
 import io.tamada.client.ClientException;
 import io.tamada.client.OperationResult;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.Objects;
 
 /// Ends a command with exit code 1 and a one-line message that says what failed and what to do.
 public final class CtlError extends ClientException {

@@ -216,6 +216,13 @@ class ArchitectureTest {
                     "Shutdown.run",
                     "UpgradeCheck.whileRunning");
 
+    /// The types without an export that `tamadactl` shares with the agent. They start the process,
+    /// read and write its files and log in to PostgreSQL, and know nothing of a cluster.
+    private static final String PLUMBING_OF_TAMADACTL =
+            "io\\.tamada\\.(configuration\\.(launch\\.\\w+|ConfigurationReader|GivenSettings|Findings?"
+                    + "|PlacedDocument|Yaml(Reader|Writer)|PythonText)"
+                    + "|dcs\\.(libpq|zone)\\.\\w+|ha\\.limits\\.(Input|Sizes)|ha\\.storage\\.DurableFiles)";
+
     private static final String DELETE_FILE = "(Files?|SecureDirectoryStream)\\.delete.*";
     private static final String DELETE_TREE = "FileTrees\\.delete.*";
 
@@ -326,17 +333,25 @@ class ArchitectureTest {
 
     /// What an operator can do, a program can then do, and each test of a command tests the API.
     @Test
-    void tamadactlReachesAClusterOnlyThroughThePublicClient() {
+    void tamadactlReachesAClusterOnlyThroughThePublicClient() throws IOException {
+        JavaClasses tool = code("ctl-cli");
+        Set<String> exported = PublicApi.types();
+        assertThat(
+                        tool.stream()
+                                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                                .map(use -> use.getTargetClass().getBaseComponentType().getName())
+                                .map(name -> name.replaceFirst("\\$.*", ""))
+                                .filter(name -> name.matches("io\\.tamada\\.(?!ctl\\.).*"))
+                                .filter(name -> !exported.contains(name))
+                                .distinct())
+                .allMatch(name -> name.matches(PLUMBING_OF_TAMADACTL));
         noClasses()
                 .should()
                 .dependOnClassesThat(
-                        resideInAnyPackage(
-                                        "io.tamada.client.internal..",
-                                        "io.tamada.dcs.peer..",
-                                        "java.net.http..")
+                        resideInAnyPackage("java.net.http..")
                                 .or(type(DistributedConfigStore.class))
                                 .or(type(DcsProvider.Context.class)))
-                .check(code("ctl-cli"));
+                .check(tool);
     }
 
     @Test

@@ -226,7 +226,8 @@ public final class ChaosRun implements AutoCloseable {
             throw new ClientException(
                     "%s: a superuser connection is required: %s; see --username and --password"
                             .formatted(
-                                    leader.name(), CtlError.text(e).lines().findFirst().orElse("")));
+                                    leader.name(),
+                                    CtlError.text(e).lines().findFirst().orElse("")));
         }
     }
 

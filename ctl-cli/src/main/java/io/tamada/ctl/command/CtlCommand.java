@@ -9,7 +9,6 @@ import io.tamada.client.Reason;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.terminal.Console;
-import io.tamada.ha.model.internal.Errors;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -39,7 +38,7 @@ public abstract class CtlCommand implements Callable<Integer> {
         try {
             return code(act());
         } catch (ClientException.InvalidRequest e) {
-            return error(Outcome.REFUSED, e.reason(), Errors.text(e));
+            return error(Outcome.REFUSED, e.reason(), CtlError.text(e));
         } catch (Confirmation.Outdated e) {
             console().printError("The cluster has changed meanwhile, so nothing was done yet.");
             return call();

@@ -1,6 +1,5 @@
 package io.tamada.ctl.command;
 
-import io.tamada.client.UserInput;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import io.tamada.client.ClusterClient;
@@ -10,8 +9,8 @@ import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.Reason;
+import io.tamada.client.UserInput;
 import io.tamada.client.Verdict;
-import io.tamada.configuration.ConfigDifference;
 import io.tamada.ctl.ConfigSource;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
@@ -19,10 +18,7 @@ import io.tamada.ctl.output.ConfigText;
 import io.tamada.ctl.output.YamlText;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.ctl.terminal.Pager;
-import io.tamada.ha.limits.ConfigLimit;
-import io.tamada.ha.limits.EmptyConfig;
 import io.tamada.ha.limits.Input;
-import io.tamada.ha.limits.ReplicationChoice;
 import io.tamada.ha.model.ConfigDocument;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
+import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.Footer;
 import io.tamada.ctl.output.MemberTable;
 import io.tamada.ctl.output.OutputFormat;
@@ -138,7 +139,8 @@ final class ListCommand extends CtlCommand {
         } catch (ClientException.InvalidConfiguration e) {
             ctl.console()
                     .printError(
-                            "Warning: cannot ask the members for their health: " + e.getMessage());
+                            "Warning: cannot ask the members for their health: "
+                                    + CtlError.text(e));
             return table;
         }
     }

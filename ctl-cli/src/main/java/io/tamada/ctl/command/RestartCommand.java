@@ -12,7 +12,6 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.TimeText;
 import io.tamada.ctl.terminal.Prompt;
-import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -236,7 +235,7 @@ final class RestartCommand extends CtlCommand {
         if (at == null) {
             return "Are you sure you want to restart members " + names + "?";
         }
-        String time = Timestamps.iso(at);
+        String time = TimeText.iso(at);
         return (pending ? Prompt.RESTART_LATER_IF_PENDING : Prompt.RESTART_LATER)
                 .text(ctl, names, time, time.replace('T', ' '));
     }

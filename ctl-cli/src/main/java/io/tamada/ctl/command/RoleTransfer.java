@@ -8,7 +8,6 @@ import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.dcs.plan.Candidate;
-import io.tamada.ha.model.internal.Values;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -31,14 +30,10 @@ record RoleTransfer(Ctl ctl, String action, ClusterClient cluster, ClusterSnapsh
                 throw new CtlError("For Citus clusters the --group must me specified");
             }
             String answer = ctl.dialogue().ask("Citus group", null);
-            int number =
-                    (int)
-                            Values.integer(answer)
-                                    .orElseThrow(() ->
-                                            new CtlError(
-                                                    "'%s' is not a group number"
-                                                            .formatted(answer)));
-            cluster = ctl.open(name, number, ctl::timestamp);
+            if (!answer.matches("\\d{1,9}")) {
+                throw new CtlError("'%s' is not a group number".formatted(answer));
+            }
+            cluster = ctl.open(name, Integer.valueOf(answer), ctl::timestamp);
         }
         return new RoleTransfer(ctl, action, cluster, cluster.snapshot());
     }

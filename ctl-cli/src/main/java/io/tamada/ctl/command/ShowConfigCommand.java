@@ -1,10 +1,10 @@
 package io.tamada.ctl.command;
 
+import io.tamada.client.ClusterClient;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
-import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.YamlText;
-import io.tamada.ha.limits.UnreadConfig;
+import io.tamada.ha.model.ClusterView;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,13 +32,10 @@ final class ShowConfigCommand extends CtlCommand {
 
     @Override
     protected Outcome act() {
-        var view = ctl.openGroup(cluster, group).snapshot().view();
-        if (view.unreadConfig() != null) {
-            throw new CtlError(UnreadConfig.REFUSAL);
-        }
-        var config = view.config();
-        if (config != null) {
-            console().line(YamlText.of(config.value().root()));
+        ClusterClient target = ctl.openGroup(cluster, group);
+        ClusterView view = target.snapshot().view();
+        if (view.config() != null || view.unreadConfig() != null) {
+            console().line(YamlText.of(target.config().root()));
         } else {
             ctl.failIfStrict(
                     "The config key does not exist in the cluster " + ctl.clusterName(cluster));

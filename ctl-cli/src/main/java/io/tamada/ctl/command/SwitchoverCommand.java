@@ -11,7 +11,6 @@ import io.tamada.ctl.output.TimeText;
 import io.tamada.ctl.output.VerdictText;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.ctl.terminal.Prompt;
-import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.model.MemberName;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -127,7 +126,7 @@ final class SwitchoverCommand extends CtlCommand {
                 at == null
                         ? "Are you sure you want to switchover cluster %s, demoting current leader %s?"
                                 .formatted(name, current)
-                        : Prompt.SWITCHOVER_LATER.text(ctl, name, Timestamps.iso(at), current));
+                        : Prompt.SWITCHOVER_LATER.text(ctl, name, TimeText.iso(at), current));
         return transfer.run(confirmation, switchover);
     }
 

@@ -1,12 +1,12 @@
 package io.tamada.ctl.command;
 
-import io.tamada.ctl.CtlError;
 import io.tamada.client.ClientException;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.MemberVersions;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
+import io.tamada.ctl.CtlError;
 import io.tamada.ha.model.MemberStatus;
 import java.util.ArrayList;
 import java.util.List;

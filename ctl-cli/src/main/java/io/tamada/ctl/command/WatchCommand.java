@@ -1,11 +1,11 @@
 package io.tamada.ctl.command;
 
-import io.tamada.ctl.CtlError;
 import io.tamada.client.ClientException;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.ClusterSnapshot;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
+import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.LiveScreen;
 import io.tamada.ctl.terminal.Colors;
 import io.tamada.ha.dcs.Subscription;

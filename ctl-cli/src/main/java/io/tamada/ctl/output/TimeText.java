@@ -4,10 +4,8 @@ import io.tamada.client.UserInput;
 import io.tamada.ctl.CtlError;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -33,10 +31,13 @@ public final class TimeText {
 
     /// `2050-01-01T12:00:00+02:00`, in the operator's zone.
     static String iso(Instant timestamp, ZoneId zone) {
+        return iso(timestamp.atZone(zone).toOffsetDateTime());
+    }
+
+    /// The same with the timestamp's own offset.
+    public static String iso(OffsetDateTime timestamp) {
         String fraction = timestamp.getNano() / 1000 == 0 ? "" : ".SSSSSS";
-        return format(
-                "uuuu-MM-dd'T'HH:mm:ss" + fraction + "xxx",
-                timestamp.atZone(zone).toOffsetDateTime());
+        return format("uuuu-MM-dd'T'HH:mm:ss" + fraction + "xxx", timestamp);
     }
 
     /// The time one hour from now, as an example for a prompt.

@@ -1,8 +1,8 @@
 package io.tamada.ctl.sql;
 
-import io.tamada.ctl.CtlError;
 import io.tamada.client.ClientException;
 import io.tamada.client.ServerAddress;
+import io.tamada.ctl.CtlError;
 import io.tamada.dcs.libpq.DriverSecurity;
 import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.dcs.zone.ZoneAliases;
