@@ -173,8 +173,12 @@ public final class ConnectionCheck {
     }
 
     /// Returns what decides whether the agent's password is accepted: the password, the role and
-    /// the loaded access rules. Returns null if the agent has no session to ask.
+    /// the loaded access rules. Returns null if the session does not respond.
     private @Nullable List<Object> access() {
+        if (sql.backendPid() == 0) {
+            // Asking would be another login. The probes try to open a session anyway.
+            return List.of(logins.local());
+        }
         try {
             String version =
                     sql.one(
