@@ -5,8 +5,8 @@ import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Peer;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.port.internal.ServerListener;
 import io.tamada.ha.time.Deadline;
@@ -121,10 +121,10 @@ public final class Citus implements AutoCloseable {
     /// last error. Empty except on the coordinator's primary. The [#listener] reports them as
     /// alarms.
     public List<String> problems() {
-        return currentProblems().stream().map(Problem::message).toList();
+        return currentProblems().stream().map(Finding::message).toList();
     }
 
-    private List<Problem> currentProblems() {
+    private List<Finding> currentProblems() {
         Coordinator here = coordinator;
         return here == null ? List.of() : here.problems();
     }
@@ -144,7 +144,7 @@ public final class Citus implements AutoCloseable {
     private final class MemberHooks implements CitusListener.Hooks {
 
         @Override
-        public List<Problem> problems() {
+        public List<Finding> problems() {
             return currentProblems();
         }
 

@@ -1,7 +1,7 @@
 package io.tamada.citus;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
@@ -30,7 +30,7 @@ final class CitusListener implements ServerListener {
         default void primarySeen() {}
 
         /// Returns the problems of Citus, which become alarms of the member.
-        default List<Problem> problems() {
+        default List<Finding> problems() {
             return List.of();
         }
     }
@@ -119,7 +119,7 @@ final class CitusListener implements ServerListener {
     }
 
     @Override
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return hooks.problems();
     }
 }

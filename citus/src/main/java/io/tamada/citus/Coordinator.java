@@ -6,11 +6,11 @@ import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -110,7 +110,7 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return keepers.stream().flatMap(keeper -> keeper.problems().stream()).toList();
     }
 

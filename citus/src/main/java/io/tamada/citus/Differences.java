@@ -1,7 +1,7 @@
 package io.tamada.citus;
 
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class Differences {
         return rows.anyIsRecent();
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return rows.problems();
     }
 }

@@ -1,6 +1,6 @@
 package io.tamada.citus;
 
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
@@ -131,7 +131,7 @@ final class NodeTableKeeper {
     }
 
     /// Can be called on any thread.
-    List<Problem> problems() {
+    List<Finding> problems() {
         return differences.problems();
     }
 

@@ -22,9 +22,9 @@ import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
@@ -242,7 +242,7 @@ public final class KeyValueDcs implements DistributedConfigStore {
     }
 
     @Override
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return store.problems();
     }
 

@@ -7,7 +7,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
@@ -99,7 +99,7 @@ public interface KeyValueStore extends AutoCloseable {
     default void reload(ConfigDocument section) {}
 
     /// See [io.tamada.ha.dcs.DistributedConfigStore#problems].
-    default List<Problem> problems() {
+    default List<Finding> problems() {
         return List.of();
     }
 

@@ -5,8 +5,8 @@ import io.tamada.ha.dcs.internal.LeaseKeeper;
 import io.tamada.ha.journal.JournalSink;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
@@ -44,7 +44,7 @@ public final class HaAgentBuilder {
     private JournalSink journal = JournalSink.NONE;
     private @Nullable RecordStorage records;
     private String software = "tamada";
-    private final List<Supplier<List<Problem>>> problems = new ArrayList<>();
+    private final List<Supplier<List<Finding>>> problems = new ArrayList<>();
 
     HaAgentBuilder() {}
 
@@ -145,7 +145,7 @@ public final class HaAgentBuilder {
     }
 
     /// Adds a source of alarms. It is called in every HA cycle and must return immediately.
-    public HaAgentBuilder problems(Supplier<List<Problem>> source) {
+    public HaAgentBuilder problems(Supplier<List<Finding>> source) {
         problems.add(source);
         return this;
     }
@@ -170,7 +170,7 @@ public final class HaAgentBuilder {
                         clock,
                         ClusterSettings.of(config).timings().ttl(),
                         watchdog::safetyMargin);
-        List<Supplier<List<Problem>>> sources = List.copyOf(problems);
+        List<Supplier<List<Finding>>> sources = List.copyOf(problems);
         EngineContext context =
                 new EngineContext(
                         needed(scope, "scope"),

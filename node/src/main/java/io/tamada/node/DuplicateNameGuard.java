@@ -19,10 +19,10 @@ import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.time.Deadline;
 import io.tamada.rest.HostPort;
@@ -207,7 +207,7 @@ final class DuplicateNameGuard implements DistributedConfigStore {
     }
 
     @Override
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return store.problems();
     }
 

@@ -12,9 +12,9 @@ import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.Watchdog;
 import io.tamada.ha.port.internal.ListenedPostgres;
@@ -384,8 +384,8 @@ final class NodeWiring {
         void with(LocalConfiguration local) throws IOException;
     }
 
-    private List<Problem> problems(LocalConfiguration local, @Nullable Poolers poolers) {
-        List<Problem> all = new ArrayList<>(SamplePasswords.problems(local));
+    private List<Finding> problems(LocalConfiguration local, @Nullable Poolers poolers) {
+        List<Finding> all = new ArrayList<>(SamplePasswords.problems(local));
         all.addAll(reloadAlarm.problems());
         all.addAll(checks.findings(local));
         Rehearsals rehearsed = rehearsals;

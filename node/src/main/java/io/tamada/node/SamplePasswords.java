@@ -2,7 +2,7 @@ package io.tamada.node;
 
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import java.util.List;
 
 /// The alarm for a password that anyone can look up.
@@ -13,11 +13,11 @@ final class SamplePasswords {
     private SamplePasswords() {}
 
     /// The alarm is published without a login, so it does not name the settings.
-    static List<Problem> problems(LocalConfiguration local) {
+    static List<Finding> problems(LocalConfiguration local) {
         return local.samplePasswords().isEmpty()
                 ? List.of()
                 : List.of(
-                        CODE.problem(
+                        CODE.finding(
                                 "a password in the configuration is not safe",
                                 "run tamada --validate-config on this member, and change the passwords that it names"));
     }

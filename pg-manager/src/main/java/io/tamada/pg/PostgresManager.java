@@ -4,10 +4,10 @@ import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PendingRestart;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
@@ -276,7 +276,7 @@ public final class PostgresManager implements PostgresControl {
     }
 
     @Override
-    public List<Problem> currentProblems() {
+    public List<Finding> currentProblems() {
         return Stream.of(
                         parts.taskProblems.current(),
                         parts.checkpoint.problems(),

@@ -1,7 +1,7 @@
 package io.tamada.pg;
 
 import io.tamada.ha.model.ControlData;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
@@ -68,18 +68,18 @@ final class Repairs {
         return result;
     }
 
-    private @Nullable Problem rewindAlarm(TaskResult result) {
+    private @Nullable Finding rewindAlarm(TaskResult result) {
         if (!(result instanceof TaskResult.Failed(String problem, boolean retry))) {
             return null;
         }
         if (retry) {
-            return ServerAlarms.REWIND_FAILED.problem(
+            return ServerAlarms.REWIND_FAILED.finding(
                     "the data must be rewound, but " + problem,
                     "if no cause is named, check that postgresql.authentication.rewind can log in to the leader, and this host's free space and limits; the agent retries");
         }
         // The alarm for half-rewound data does not know the cause.
         return store.state() instanceof DataState.HalfRewound
-                ? ServerAlarms.REWIND_FAILED.problem(
+                ? ServerAlarms.REWIND_FAILED.finding(
                         problem, "remove the cause before the data is replaced")
                 : null;
     }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.Timeline;
@@ -237,7 +237,7 @@ public final class TestServer implements AutoCloseable {
 
     /// The texts of the manager's current problems.
     public List<String> problems() {
-        return manager.currentProblems().stream().map(Problem::text).toList();
+        return manager.currentProblems().stream().map(Finding::text).toList();
     }
 
     /// Looks until new connections fail for this cause; null for until they succeed.

@@ -262,7 +262,7 @@ public final class Statuses {
                 .alarms(
                         alarm == null
                                 ? List.of()
-                                : List.of(AlarmCode.OTHER.problem(alarm, "").since(null)))
+                                : List.of(AlarmCode.OTHER.finding(alarm, "").since(null)))
                 .build();
     }
 }

@@ -17,9 +17,9 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
@@ -239,7 +239,7 @@ public final class ClusterDcs implements AutoCloseable {
     }
 
     private ClientException unreadable(DistributedConfigStore store, String problem) {
-        for (Problem each : store.problems()) {
+        for (Finding each : store.problems()) {
             if (each.code().equals(AccessDenial.CODE)) {
                 return new ClientException.InvalidConfiguration(
                         "Could not read the DCS: " + each.text(), new IOException(problem));
@@ -248,7 +248,7 @@ public final class ClusterDcs implements AutoCloseable {
         String text =
                 store.problems().stream()
                         .findFirst()
-                        .map(Problem::text)
+                        .map(Finding::text)
                         .orElse(
                                 "%s. Check that it is running, and check its address in %s"
                                         .formatted(problem, inputNames().dcsAddress()));

@@ -10,7 +10,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -313,8 +313,8 @@ final class ConsulStore implements KeyValueStore {
     }
 
     @Override
-    public List<Problem> problems() {
-        List<Problem> all = new ArrayList<>(denial.problems());
+    public List<Finding> problems() {
+        List<Finding> all = new ArrayList<>(denial.problems());
         all.addAll(version.problems());
         if (service != null) {
             all.addAll(service.problems());

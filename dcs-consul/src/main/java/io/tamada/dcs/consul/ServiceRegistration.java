@@ -2,7 +2,7 @@ package io.tamada.dcs.consul;
 
 import io.tamada.dcs.KeyPaths;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
@@ -23,7 +23,8 @@ import org.kiwiproject.consul.model.health.Service;
 /// While `register_service` is off, a service is left alone unless this process has managed it.
 final class ServiceRegistration implements AutoCloseable {
 
-    private static final AlarmCode CODE = AlarmCode.critical("consul_service_differs");
+    private static final AlarmCode CODE =
+            AlarmCode.critical("consul_service_differs", "Consul service is wrong");
     private static final Duration GRACE = Duration.ofSeconds(15);
     private static final Duration REQUEST_MAX = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
@@ -124,7 +125,7 @@ final class ServiceRegistration implements AutoCloseable {
         wakeUps.release();
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return service.problems();
     }
 

@@ -1,7 +1,7 @@
 package io.tamada.dcs.etcd;
 
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import java.net.Inet6Address;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -114,11 +114,11 @@ final class ClusterChoice {
                 .formatted(server, foreign.get(server), known);
     }
 
-    List<Problem> problems(List<Endpoint> all) {
+    List<Finding> problems(List<Endpoint> all) {
         return all.stream()
                 .filter(this::isForeign)
                 .map(server ->
-                        FOREIGN.problem(
+                        FOREIGN.finding(
                                 describe(server) + ", and is not used",
                                 "make that server join the etcd cluster. If it was restored to replace a lost cluster,"
                                         + " remove the lost servers from each member's configuration file,"

@@ -14,7 +14,7 @@ import io.tamada.dcs.etcd.Etcd2Reply.Answered;
 import io.tamada.dcs.etcd.EtcdSettings.Login;
 import io.tamada.dcs.internal.JsonExcerpt;
 import io.tamada.dcs.tls.PemTls;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -242,7 +242,7 @@ final class Etcd2Http implements AutoCloseable {
         return request;
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return servers.problems();
     }
 

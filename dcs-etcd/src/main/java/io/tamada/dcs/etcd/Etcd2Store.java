@@ -24,8 +24,8 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
@@ -108,7 +108,7 @@ final class Etcd2Store implements DistributedConfigStore {
     // ---- keys
 
     @Override
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return Stream.concat(denial.problems().stream(), http.problems().stream()).toList();
     }
 

@@ -27,7 +27,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
@@ -165,7 +165,7 @@ final class Etcd3Store implements KeyValueStore {
     }
 
     @Override
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return Stream.concat(denial.problems().stream(), wire.problems().stream()).toList();
     }
 

@@ -16,7 +16,7 @@ import io.tamada.dcs.call.ServerCalls.Repeat;
 import io.tamada.dcs.call.ServerCalls.Result;
 import io.tamada.dcs.internal.ServerVersion;
 import io.tamada.dcs.tls.TlsFailures;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
@@ -85,7 +85,7 @@ final class Etcd3Wire implements AutoCloseable {
         return version;
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return Stream.concat(version.problems().stream(), servers.problems().stream()).toList();
     }
 

@@ -2,7 +2,7 @@ package io.tamada.dcs.etcd;
 
 import io.tamada.dcs.call.ServerOrder;
 import io.tamada.dcs.internal.HostAddresses;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.net.InetAddress;
@@ -133,7 +133,7 @@ final class Servers {
                         expanded(configured), expanded(discovered), order::hasFailed));
     }
 
-    synchronized List<Problem> problems() {
+    synchronized List<Finding> problems() {
         return cluster.problems(expanded(names()));
     }
 }

@@ -11,8 +11,8 @@ import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.internal.Connections;
 import io.tamada.testkit.internal.EtcdServer;
@@ -155,7 +155,7 @@ class Etcd2AccessTest {
         assertThat(((ReadResult.Unknown) refused).problem())
                 .contains("401")
                 .doesNotContain("close-sesame");
-        assertThat(wrong.problems()).extracting(Problem::code).containsExactly(AccessDenial.CODE);
+        assertThat(wrong.problems()).extracting(Finding::code).containsExactly(AccessDenial.CODE);
         assertThat(store.problems()).isEmpty();
 
         wrong.reload(

@@ -13,7 +13,7 @@ import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.internal.Connections;
 import io.tamada.testkit.internal.EtcdServer;
@@ -184,12 +184,12 @@ class Etcd3AccessTest {
         assertThat(((Range.Unknown) range).problem())
                 .contains("authentication failed")
                 .doesNotContain("close-sesame");
-        assertThat(store.problems()).extracting(Problem::code).containsExactly(AccessDenial.CODE);
+        assertThat(store.problems()).extracting(Finding::code).containsExactly(AccessDenial.CODE);
         assertThat(store.put("config", "{}", Precondition.whatever(), null, soon()))
                 .isNotInstanceOf(WriteResult.Applied.class);
         Etcd3Store nobody = store(server, Map.of());
         assertThat(nobody.range(soon())).isInstanceOf(Range.Unknown.class);
-        assertThat(nobody.problems()).extracting(Problem::code).containsExactly(AccessDenial.CODE);
+        assertThat(nobody.problems()).extracting(Finding::code).containsExactly(AccessDenial.CODE);
     }
 
     @Test

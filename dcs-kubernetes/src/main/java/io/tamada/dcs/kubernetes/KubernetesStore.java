@@ -19,9 +19,9 @@ import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -160,7 +160,7 @@ final class KubernetesStore implements DistributedConfigStore {
     }
 
     @Override
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return Stream.of(denial.problems(), leadership.problems(), routing.problems())
                 .flatMap(List::stream)
                 .toList();

@@ -5,8 +5,8 @@ import io.tamada.ha.dcs.LeaseRenewal;
 import io.tamada.ha.dcs.LeaseRequest;
 import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
@@ -211,7 +211,7 @@ final class Leadership {
                 () -> objects.edit(object, author, by).error());
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return current() == null ? List.of() : addresses.problems();
     }
 

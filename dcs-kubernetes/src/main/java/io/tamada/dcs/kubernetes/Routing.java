@@ -1,8 +1,8 @@
 package io.tamada.dcs.kubernetes;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -84,7 +84,7 @@ final class Routing {
                                         pod.labels().get(label.getKey()), label.getValue()));
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return differences.problems();
     }
 }

@@ -12,11 +12,11 @@ import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
-import io.tamada.ha.model.Problem;
 import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.KubernetesServer;
 import io.tamada.testkit.internal.ManualTime;
@@ -126,7 +126,7 @@ class KubernetesAccessTest extends OnApiServer {
         Files.writeString(namespace.account().resolve("token"), "expired");
         DistributedConfigStore other = open(namespace, null);
         assertThat(problem(other)).contains("rejected the service account's token");
-        assertThat(other.problems()).extracting(Problem::code).containsExactly(AccessDenial.CODE);
+        assertThat(other.problems()).extracting(Finding::code).containsExactly(AccessDenial.CODE);
         server().renewToken(namespace.name(), namespace.account(), Duration.ofHours(1));
         assertThat(problem(other)).isEqualTo("none");
     }

@@ -4,7 +4,7 @@ import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Network;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -40,7 +40,7 @@ final class Founding {
     private final Network network;
     private final Quorum quorum;
     private final TimeSource time;
-    private volatile List<Problem> problems = List.of();
+    private volatile List<Finding> problems = List.of();
 
     Founding(RaftNode node, Network network, Quorum quorum, TimeSource time) {
         this.node = node;
@@ -49,7 +49,7 @@ final class Founding {
         this.time = time;
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return problems;
     }
 
@@ -96,8 +96,8 @@ final class Founding {
     }
 
     private void report(List<Address> unknown, boolean needsOperator) {
-        Problem problem =
-                AlarmCode.DCS_AWAITS_PARTNERS.problem(
+        Finding problem =
+                AlarmCode.DCS_AWAITS_PARTNERS.finding(
                         unknown.stream()
                                 .map(partner ->
                                         "%s (%s)"

@@ -5,7 +5,7 @@ import io.tamada.dcs.raft.wire.Caller;
 import io.tamada.dcs.raft.wire.Messages;
 import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
 import java.io.IOException;
@@ -172,13 +172,13 @@ final class GroupClient implements RaftRequestSender {
     }
 
     @Override
-    public @Nullable Problem outage() {
+    public @Nullable Finding outage() {
         List<Address> lost = nodes.stream().filter(links::isUnreachable).toList();
         int responding = nodes.size() - lost.size();
         if (responding == 0 || responding > nodes.size() / 2) {
             return null;
         }
-        return AlarmCode.DCS_NO_MAJORITY.problem(
+        return AlarmCode.DCS_NO_MAJORITY.finding(
                 "the embedded DCS has no majority: %d of its %d voters do not respond (%s)"
                         .formatted(
                                 lost.size(),

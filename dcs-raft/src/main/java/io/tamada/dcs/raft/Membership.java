@@ -3,7 +3,7 @@ package io.tamada.dcs.raft;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.VoteGate;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -60,10 +60,10 @@ final class Membership implements AutoCloseable {
         this.time = time;
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return removed
                 ? List.of(
-                        REMOVED.problem(
+                        REMOVED.finding(
                                 node.self()
                                         + " was removed from the voters of the embedded DCS, and has not been added again yet",
                                 "check that the other voters can connect to it; to keep it out, stop it or remove raft.self_addr"))

@@ -23,7 +23,7 @@ import io.tamada.dcs.raft.wire.RaftRpcHandlers;
 import io.tamada.dcs.raft.wire.VoteGate;
 import io.tamada.dcs.raft.wire.WireTimers;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
@@ -260,13 +260,13 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     /// Returns the alarm of a node that has waited for its group's data for some time, or else
     /// those of its connections.
-    List<Problem> problems() {
+    List<Finding> problems() {
         if (votes() || (damage == null && !directory.isJoining()) || !catchUp.hasPassed()) {
             return Stream.concat(membership.problems().stream(), links.problems().stream())
                     .toList();
         }
         return List.of(
-                NOT_VOTING.problem(
+                NOT_VOTING.finding(
                         "this member does not vote in the embedded DCS until it has copied the data from a majority of the other voters"
                                 + (damage == null
                                         ? ""

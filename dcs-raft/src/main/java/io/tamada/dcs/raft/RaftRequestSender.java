@@ -1,7 +1,7 @@
 package io.tamada.dcs.raft;
 
 import io.tamada.dcs.raft.wire.Address;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ interface RaftRequestSender {
     }
 
     /// Returns why the last request has failed, if this client can tell; otherwise null.
-    default @Nullable Problem outage() {
+    default @Nullable Finding outage() {
         return null;
     }
 
@@ -35,7 +35,7 @@ interface RaftRequestSender {
     default void reload(RaftSettings changed) {}
 
     /// Returns the problems of the local node.
-    default List<Problem> problems() {
+    default List<Finding> problems() {
         return List.of();
     }
 }

@@ -16,7 +16,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -49,7 +49,7 @@ final class RaftStore implements KeyValueStore {
     private final AccessDenial denial = new AccessDenial();
     private final AutoCloseable group;
     private final UUID identity = UUID.randomUUID();
-    private volatile @Nullable Problem outage;
+    private volatile @Nullable Finding outage;
     private volatile boolean closed;
 
     /// The voter of this process, until the DCS has recorded which member runs it.
@@ -81,7 +81,7 @@ final class RaftStore implements KeyValueStore {
     }
 
     @Override
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return Stream.of(
                         denial.problems().stream(),
                         Stream.ofNullable(outage),

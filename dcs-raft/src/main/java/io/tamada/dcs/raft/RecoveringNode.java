@@ -2,7 +2,7 @@ package io.tamada.dcs.raft;
 
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Network;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
@@ -138,12 +138,12 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     }
 
     @Override
-    public @Nullable Problem outage() {
+    public @Nullable Finding outage() {
         return node.client().outage();
     }
 
     @Override
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return node.problems();
     }
 

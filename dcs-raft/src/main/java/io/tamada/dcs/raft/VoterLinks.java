@@ -4,7 +4,7 @@ import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Network;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -25,7 +25,7 @@ final class VoterLinks {
     private final Network network;
     private final TimeSource time;
     private Set<String> suspects = Set.of();
-    private volatile List<Problem> problems = List.of();
+    private volatile List<Finding> problems = List.of();
 
     VoterLinks(RaftNode node, Network network, TimeSource time) {
         this.node = node;
@@ -33,7 +33,7 @@ final class VoterLinks {
         this.time = time;
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return problems;
     }
 
@@ -60,7 +60,7 @@ final class VoterLinks {
                 failed.entrySet().stream()
                         .filter(voter -> suspects.contains(voter.getKey()))
                         .map(voter ->
-                                AlarmCode.DCS_VOTER_UNREACHABLE.problem(
+                                AlarmCode.DCS_VOTER_UNREACHABLE.finding(
                                         "this member cannot connect to DCS voter %s, although that voter is up: %s"
                                                 .formatted(voter.getKey(), voter.getValue()),
                                         "check the firewalls and the raft section of both hosts; until then the DCS may be unable to elect a new leader"))

@@ -1,7 +1,7 @@
 package io.tamada.dcs.internal;
 
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +24,12 @@ public final class AccessDenial {
     }
 
     /// Returns the problem if the last read was rejected.
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         String last = error;
         return last == null
                 ? List.of()
                 : List.of(
-                        CODE.problem(
+                        CODE.finding(
                                 "access to the DCS is denied: " + last,
                                 "check the credentials in the DCS section, and their permissions"));
     }

@@ -1,7 +1,7 @@
 package io.tamada.dcs.internal;
 
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -75,12 +75,12 @@ public final class ServerVersion {
         return readsUntilQuery > 0 && known != null && rank(known) >= rank(version);
     }
 
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         String known = oldest;
         return known == null || rank(known) >= rank(minimum)
                 ? List.of()
                 : List.of(
-                        TOO_OLD.problem(
+                        TOO_OLD.finding(
                                 "%s %s is too old: version %s or later is required"
                                         .formatted(product, known, minimum),
                                 "upgrade the DCS servers"));

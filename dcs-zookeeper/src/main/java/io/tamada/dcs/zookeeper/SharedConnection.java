@@ -3,8 +3,8 @@ package io.tamada.dcs.zookeeper;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.HaTimings;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.List;
@@ -141,7 +141,7 @@ final class SharedConnection implements AutoCloseable {
         return dialer;
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return dialer.version().problems();
     }
 

@@ -5,7 +5,7 @@ import io.tamada.dcs.KeyValueStore.Entry;
 import io.tamada.dcs.KeyValueStore.Range;
 import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.ha.dcs.DcsKey;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ final class Snapshot {
         return List.copyOf(keys);
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return denial.problems();
     }
 

@@ -8,7 +8,7 @@ import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -82,7 +82,7 @@ final class ZooKeeperStore implements KeyValueStore {
     }
 
     @Override
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return Stream.concat(snapshot.problems().stream(), work.problems().stream()).toList();
     }
 

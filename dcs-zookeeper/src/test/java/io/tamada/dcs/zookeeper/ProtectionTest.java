@@ -11,7 +11,7 @@ import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.ZooKeeperServer;
@@ -88,7 +88,7 @@ class ProtectionTest {
         lead(store("right", false));
         ZooKeeperStore wrong = store("wrong", true);
         assertThat(wrong.range(soon())).isInstanceOf(Range.Seen.class);
-        assertThat(wrong.problems()).extracting(Problem::code).containsExactly(AccessDenial.CODE);
+        assertThat(wrong.problems()).extracting(Finding::code).containsExactly(AccessDenial.CODE);
         assertThat(write(wrong, "config")).isInstanceOf(WriteResult.Refused.class);
     }
 

@@ -13,7 +13,7 @@ import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WakeUps.Hint;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.Connections;
@@ -123,7 +123,7 @@ class ZooKeeperAccessTest {
             ZooKeeperStore stranger = store(other);
             awaitNotAuthorised(stranger);
             assertThat(stranger.problems())
-                    .extracting(Problem::code)
+                    .extracting(Finding::code)
                     .containsExactly(AccessDenial.CODE);
             assertThat(stranger.put("config", "{}", Precondition.absent(), null, soon()))
                     .isInstanceOf(WriteResult.Refused.class);
@@ -144,7 +144,7 @@ class ZooKeeperAccessTest {
         Eventually.await(
                 "the login is named", () -> problem(store).contains("rejected the credentials"));
         assertThat(problem(store)).contains("rejected the credentials");
-        assertThat(store.problems()).extracting(Problem::code).containsExactly(AccessDenial.CODE);
+        assertThat(store.problems()).extracting(Finding::code).containsExactly(AccessDenial.CODE);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.tamada.ha.dcs;
 
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +76,7 @@ public interface DistributedConfigStore extends AutoCloseable {
 
     /// Returns what the backend fails to maintain beside the keys, such as a service entry. They
     /// are published as alarms. Returns immediately.
-    default List<Problem> problems() {
+    default List<Finding> problems() {
         return List.of();
     }
 

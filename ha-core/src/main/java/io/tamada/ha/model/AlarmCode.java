@@ -139,11 +139,6 @@ public record AlarmCode(String id, Severity severity, String title, Duration gra
         return new AlarmCode(id, Severity.CRITICAL, title);
     }
 
-    /// For the Consul backend, whose code has no title yet.
-    public static AlarmCode critical(String id) {
-        return critical(id, id);
-    }
-
     /// Returns this code for a condition that needs a person only if it lasts for the given time.
     public AlarmCode after(Duration time) {
         return new AlarmCode(id, severity, title, time);
@@ -152,10 +147,5 @@ public record AlarmCode(String id, Severity severity, String title, Duration gra
     /// Returns a finding of this kind, with the usual severity and no subject.
     public Finding finding(String message, String remedy) {
         return new Finding(this, severity, "", message, remedy);
-    }
-
-    /// The former name of [#finding].
-    public Problem problem(String message, String remedy) {
-        return finding(message, remedy);
     }
 }

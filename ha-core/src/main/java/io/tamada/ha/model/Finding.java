@@ -19,8 +19,7 @@ public record Finding(
         String subject,
         String message,
         String consequence,
-        String remedy)
-        implements Problem {
+        String remedy) {
 
     /// Creates a finding whose message says why it matters.
     public Finding(
@@ -29,13 +28,13 @@ public record Finding(
     }
 
     /// Returns this finding about the given subject.
-    @Override
+
     public Finding about(String other) {
         return new Finding(code, severity, other, message, consequence, remedy);
     }
 
     /// Returns this finding with the given severity.
-    @Override
+
     public Finding as(Severity other) {
         return new Finding(code, other, subject, message, consequence, remedy);
     }
@@ -45,7 +44,7 @@ public record Finding(
     }
 
     /// Returns the message and the remedy as one sentence.
-    @Override
+
     public String text() {
         return text(explained(), remedy);
     }
@@ -59,7 +58,7 @@ public record Finding(
     }
 
     /// Returns this finding as an alarm that began at the given time, which is null if unknown.
-    @Override
+
     public Alarm since(@Nullable Instant time) {
         return new Alarm(code.id(), severity, time, explained(), remedy);
     }

@@ -1,8 +1,8 @@
 package io.tamada.ha.policy;
 
 import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.questions.Situation;
@@ -64,7 +64,7 @@ public final class HaPolicy {
             return d.step(beside);
         }
         d.memory.waits = d.memory.waits.waits(seen, Waits.isWait(d, hold.rule()));
-        Problem lacking = Problems.ofMissingWal(seen, d.memory.standby.clonedForWalNanos());
+        Finding lacking = Problems.ofMissingWal(seen, d.memory.standby.clonedForWalNanos());
         if (lacking != null) {
             d.alarm(lacking);
         }

@@ -3,10 +3,10 @@ package io.tamada.ha.port;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PendingRestart;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
@@ -63,7 +63,7 @@ public interface PostgresControl extends AutoCloseable {
 
     /// Returns the problems that need not stop the server, such as a rejected setting. They are
     /// published as alarms. Returns immediately.
-    default List<Problem> currentProblems() {
+    default List<Finding> currentProblems() {
         return List.of();
     }
 

@@ -1,7 +1,7 @@
 package io.tamada.ha.reconcile;
 
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only an observation ends a difference; an order that succeeded does not. Attempts are spaced by
 /// a growing delay, each new error is logged once, and a difference that outlasts the grace period
-/// is a [Problem] that carries the last error.
+/// is a [Finding] that carries the last error.
 ///
 /// It has no thread: the owner calls [#reconcile] periodically. An owner whose orders complete
 /// elsewhere calls [#observed] and [#failed] itself. It is thread-safe, and holds no lock while a
@@ -154,10 +154,10 @@ public final class Reconciler {
     }
 
     /// Returns the differences that last, ordered by subject.
-    public synchronized List<Problem> problems() {
+    public synchronized List<Finding> problems() {
         return differences.values().stream()
                 .filter(difference -> difference.graceEnds().hasPassed())
-                .map(difference -> code.problem(difference.message(), remedy))
+                .map(difference -> code.finding(difference.message(), remedy))
                 .toList();
     }
 }

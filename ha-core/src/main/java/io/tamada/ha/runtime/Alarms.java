@@ -2,8 +2,8 @@ package io.tamada.ha.runtime;
 
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
@@ -84,23 +84,23 @@ final class Alarms {
     /// Lists causes before their consequences.
     ///
     /// @param reported the problems that PostgreSQL's control, the DCS and other sources report
-    List<Alarm> of(Observation seen, Step step, LocalPostgres postgres, List<Problem> reported) {
-        List<Problem> all = new ArrayList<>();
+    List<Alarm> of(Observation seen, Step step, LocalPostgres postgres, List<Finding> reported) {
+        List<Finding> all = new ArrayList<>();
         add(all, ofFailedCopy(seen, postgres));
         all.addAll(Problems.of(seen, step.memory()));
         add(all, Connections.problem(seen));
         boolean explained = !all.isEmpty();
         reported.forEach(problem -> add(all, problem));
-        Problem wait = explained ? null : Waits.problem(seen, step);
+        Finding wait = explained ? null : Waits.problem(seen, step);
         add(all, wait);
         add(all, StarvedStandby.problem(seen, step.memory()));
         add(all, TimelineGaps.problem(seen));
         add(all, AbandonedWal.problem(seen, step.memory().election().abandoned()));
         List<Alarm> alarms = new ArrayList<>();
-        List<Problem> judged = urgency.judge(seen, all, wait);
+        List<Finding> judged = urgency.judge(seen, all, wait);
         Map<AlarmCode, Instant> before = since;
         since = new HashMap<>();
-        for (Problem problem : judged) {
+        for (Finding problem : judged) {
             Instant now = seen.wall().truncatedTo(ChronoUnit.SECONDS);
             Instant began = before.getOrDefault(problem.code(), now);
             since.put(problem.code(), began);
@@ -175,7 +175,7 @@ final class Alarms {
         return texts.isEmpty() ? null : String.join("; ", texts);
     }
 
-    private static void add(List<Problem> all, @Nullable Problem problem) {
+    private static void add(List<Finding> all, @Nullable Finding problem) {
         if (problem != null
                 && !all.contains(problem)
                 && all.stream().filter(other -> other.code().equals(problem.code())).count()
@@ -184,7 +184,7 @@ final class Alarms {
         }
     }
 
-    private @Nullable Problem ofFailedCopy(Observation seen, LocalPostgres postgres) {
+    private @Nullable Finding ofFailedCopy(Observation seen, LocalPostgres postgres) {
         FailedCopy failed = failedCopy;
         if (failed == null) {
             return null;

@@ -4,8 +4,8 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.internal.LeaseKeeper;
 import io.tamada.ha.journal.JournalSink;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.port.Mailbox;
@@ -41,4 +41,4 @@ public record EngineContext(
         JournalSink journal,
         ConfigDocument ownConfig,
         RecordStorage records,
-        Supplier<List<Problem>> problems) {}
+        Supplier<List<Finding>> problems) {}

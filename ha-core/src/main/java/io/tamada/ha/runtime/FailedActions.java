@@ -2,7 +2,7 @@ package io.tamada.ha.runtime;
 
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.port.OrderResult;
@@ -79,7 +79,7 @@ final class FailedActions {
         all().forEach(kind -> kind.retainOnly(failed));
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return all().flatMap(kind -> kind.problems().stream()).toList();
     }
 

@@ -2,8 +2,8 @@ package io.tamada.ha.runtime;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.Problem;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ final class OldAgents {
     private OldAgents() {}
 
     /// @param self the local member, whose key the previous agent may have left
-    static List<Problem> problems(@Nullable ClusterView view, MemberName self) {
+    static List<Finding> problems(@Nullable ClusterView view, MemberName self) {
         if (view == null) {
             return List.of();
         }
@@ -30,7 +30,7 @@ final class OldAgents {
                 .filter(member -> !member.name().equals(self))
                 .filter(member -> UNSUPPORTED.matcher(String.valueOf(member.software())).matches())
                 .map(member ->
-                        AlarmCode.AGENT_TOO_OLD.problem(
+                        AlarmCode.AGENT_TOO_OLD.finding(
                                 "%s runs %s, but this release supports only members of 0.6.0 or later"
                                         .formatted(member.name(), member.software()),
                                 "upgrade its agent now"))

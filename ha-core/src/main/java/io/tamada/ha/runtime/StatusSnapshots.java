@@ -6,10 +6,10 @@ import io.tamada.ha.limits.UnreadConfig;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.PendingRestart;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.policy.Memory;
@@ -56,7 +56,7 @@ final class StatusSnapshots {
         alarms.taskEnded(ended, context.time().nanos());
     }
 
-    private static List<Problem> unreadConfig(@Nullable ClusterView view) {
+    private static List<Finding> unreadConfig(@Nullable ClusterView view) {
         if (view == null || view.unreadConfig() == null) {
             return List.of();
         }
@@ -65,7 +65,7 @@ final class StatusSnapshots {
                         .filter(problem -> problem.startsWith("config: "))
                         .collect(Collectors.joining("; "));
         return List.of(
-                AlarmCode.CONFIG_UNREADABLE.problem(
+                AlarmCode.CONFIG_UNREADABLE.finding(
                         "the dynamic configuration in the DCS cannot be read (%s), so the last one stays in effect"
                                 .formatted(why),
                         UnreadConfig.REMEDY));
@@ -123,7 +123,7 @@ final class StatusSnapshots {
         if (task instanceof TaskView.Running(PostgresTask.Reinitialize _, _, _)) {
             alarms.copyBegins();
         }
-        List<Problem> reported = new ArrayList<>(context.postgres().currentProblems());
+        List<Finding> reported = new ArrayList<>(context.postgres().currentProblems());
         reported.addAll(memory.upgrade().problems(seen.now()));
         reported.addAll(OldAgents.problems(observer.lastView(), seen.me().name()));
         reported.addAll(unreadConfig(observer.lastView()));

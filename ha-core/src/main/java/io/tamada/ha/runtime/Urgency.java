@@ -2,7 +2,7 @@ package io.tamada.ha.runtime;
 
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.questions.Waits;
 import java.time.Duration;
@@ -30,7 +30,7 @@ final class Urgency {
     /// Returns the findings of one HA cycle, each with the severity that it has now.
     ///
     /// @param wait the finding among them that only says that the member waits for long
-    List<Problem> judge(Observation seen, List<Problem> all, @Nullable Problem wait) {
+    List<Finding> judge(Observation seen, List<Finding> all, @Nullable Finding wait) {
         long now = seen.now();
         if (firstCycle == null) {
             firstCycle = now;
@@ -45,7 +45,7 @@ final class Urgency {
                 .filter(problem -> problem.severity() != Severity.NOTE)
                 .forEach(problem ->
                         began.put(problem.code(), before.getOrDefault(problem.code(), now)));
-        List<Problem> judged =
+        List<Finding> judged =
                 all.stream()
                         .map(problem -> isInGrace(problem, now, starting) ? note(problem) : problem)
                         .toList();
@@ -60,17 +60,17 @@ final class Urgency {
                 .toList();
     }
 
-    private boolean isInGrace(Problem problem, long now, boolean starting) {
+    private boolean isInGrace(Finding problem, long now, boolean starting) {
         Duration grace = problem.code().grace();
         return grace.isPositive()
                 && (starting || now - began.getOrDefault(problem.code(), now) < grace.toNanos());
     }
 
-    private static Problem note(Problem problem) {
+    private static Finding note(Finding problem) {
         return problem.as(Severity.NOTE);
     }
 
-    private static boolean hasNote(List<Problem> all, AlarmCode code) {
+    private static boolean hasNote(List<Finding> all, AlarmCode code) {
         return all.stream()
                 .anyMatch(problem ->
                         problem.code().equals(code) && problem.severity() == Severity.NOTE);

@@ -11,7 +11,7 @@ class AlarmValueTest {
 
     private static final Alarm DIVERGED =
             AlarmCode.DATA_DIVERGED
-                    .problem("any words", "do this")
+                    .finding("any words", "do this")
                     .since(Instant.parse("2026-01-02T03:04:05Z"));
 
     @Test

@@ -4,7 +4,7 @@ import static io.tamada.ha.policy.Answers.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.policy.questions.Waits;
 import io.tamada.ha.policy.state.AbandonedWal;
 import java.time.Duration;
@@ -48,7 +48,7 @@ class AbandonedWalRulesTest {
     void the_alarm_during_that_wait_does_not_advise_a_failover() {
         Given a = behindBy(LAG_MAX + 1).turn().after().later(SECOND.multipliedBy(20));
 
-        Problem alarm = Waits.problem(a.observation(), a.turn().last());
+        Finding alarm = Waits.problem(a.observation(), a.turn().last());
 
         assertThat(Objects.requireNonNull(alarm).text())
                 .contains("b goes first")
@@ -66,7 +66,7 @@ class AbandonedWalRulesTest {
         assertThat(alarm(a.later(Duration.ofHours(1)))).isNull();
     }
 
-    private static @Nullable Problem alarm(Given a) {
+    private static @Nullable Finding alarm(Given a) {
         Observation seen = a.observation();
         return AbandonedWal.problem(seen, seen.memory().election().abandoned());
     }

@@ -4,11 +4,11 @@ import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MissingWal;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.policy.questions.Waits;
@@ -28,17 +28,17 @@ class AlarmTextsTest {
 
     private static final Duration LONG = Duration.ofHours(1);
 
-    private static void assertAlarm(@Nullable Problem alarm, String problem, String action) {
+    private static void assertAlarm(@Nullable Finding alarm, String problem, String action) {
         assertThat(Objects.requireNonNull(alarm).message()).contains(problem);
         assertThat(alarm.remedy()).contains(action);
     }
 
-    private static @Nullable Problem alarm(Given member) {
+    private static @Nullable Finding alarm(Given member) {
         Observation seen = member.observation();
         return Problems.of(seen, seen.memory()).getFirst();
     }
 
-    private static @Nullable Problem afterWaiting(Given member) {
+    private static @Nullable Finding afterWaiting(Given member) {
         Step step =
                 member.remember(m ->
                                 m.waitingSinceNanos = member.observation().now() - LONG.toNanos())

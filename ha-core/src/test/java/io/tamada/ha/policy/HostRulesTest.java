@@ -5,9 +5,9 @@ import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.policy.questions.recovery.Problems;
 import io.tamada.ha.policy.state.SteppingDown;
 import io.tamada.ha.port.PostgresTask;
@@ -25,7 +25,7 @@ class HostRulesTest {
         return given().iLead().peer("b", standbyAt(1000)).down((ControlData) null);
     }
 
-    private static List<Problem> problems(Given member) {
+    private static List<Finding> problems(Given member) {
         return Problems.of(member.observation(), Memory.EMPTY);
     }
 
@@ -168,7 +168,7 @@ class HostRulesTest {
     void a_fault_that_lasts_raises_one_alarm_that_does_not_blame_the_data() {
         assertThat(problems(unreadLeader().hostFault(TOO_LONG)))
                 .singleElement()
-                .extracting(Problem::text)
+                .extracting(Finding::text)
                 .asString()
                 .contains("pg_controldata timed out")
                 .doesNotContain("reinit");
@@ -178,12 +178,12 @@ class HostRulesTest {
     void damaged_data_is_to_be_replaced_only_if_another_member_leads() {
         assertThat(problems(given().down((ControlData) null)))
                 .singleElement()
-                .extracting(Problem::text)
+                .extracting(Finding::text)
                 .asString()
                 .contains("damaged", "tamadactl reinit");
         assertThat(problems(given().leader(null).down((ControlData) null)))
                 .singleElement()
-                .extracting(Problem::text)
+                .extracting(Finding::text)
                 .asString()
                 .contains("only copy")
                 .doesNotContain("reinit");

@@ -100,7 +100,7 @@ class LateStandbyRulesTest {
                         "software",
                         "tamada",
                         "alarms",
-                        List.of(code.problem("problem", "remedy").since(null).document()));
+                        List.of(code.finding("problem", "remedy").since(null).document()));
         return a.member("b", m -> m.replicationState(null).extra(MemberExtras.parse(extra)));
     }
 

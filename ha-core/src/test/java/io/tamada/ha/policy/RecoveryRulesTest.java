@@ -11,13 +11,13 @@ import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.PostgresState;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
@@ -430,7 +430,7 @@ class RecoveryRulesTest {
     }
 
     private Given besideStoppedStandby(AlarmCode code) {
-        Alarm alarm = code.problem("failed", "").since(null);
+        Alarm alarm = code.finding("failed", "").since(null);
         MemberExtras extra =
                 MemberExtras.parse(
                         Map.of("alarm", alarm.text(), "alarms", List.of(alarm.document())));
@@ -506,7 +506,7 @@ class RecoveryRulesTest {
     private static @Nullable String alarm(Given given, RewindState state) {
         Observation seen = given.rewind(state).observation();
         return Problems.of(seen, seen.memory()).stream()
-                .map(Problem::text)
+                .map(Finding::text)
                 .findFirst()
                 .orElse(null);
     }

@@ -5,8 +5,8 @@ import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.policy.questions.recovery.Connections;
@@ -76,7 +76,7 @@ class StorageRulesTest {
     void a_detached_server_has_one_alarm() {
         Observation seen = detached(given().iLead(), true).observation();
         assertThat(Problems.ofStorage(seen))
-                .extracting(Problem::message)
+                .extracting(Finding::message)
                 .isEqualTo(DETACHED.problem());
         assertThat(Connections.problem(seen)).isNull();
     }
@@ -136,7 +136,7 @@ class StorageRulesTest {
     void operators_and_other_members_are_told() {
         Observation seen = given().iLead().primary().storage(FULL).observation();
         assertThat(Problems.of(seen, seen.memory()))
-                .extracting(Problem::message)
+                .extracting(Finding::message)
                 .contains("the disk is full");
         Observation stall =
                 given().primary().storage(silentFor(Duration.ofSeconds(1))).observation();

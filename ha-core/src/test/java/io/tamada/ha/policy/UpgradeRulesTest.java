@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PostgresState;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
@@ -229,7 +229,7 @@ class UpgradeRulesTest {
         Given a = stopped(upgraded(Role.HOLD), Stage.PARKED).paused();
         a.turn();
         assertThat(after(Duration.ofHours(1), a).turn().memory().upgrade().problems(a.now))
-                .extracting(Problem::code)
+                .extracting(Finding::code)
                 .containsExactly(UpgradeRecord.UNFINISHED);
     }
 

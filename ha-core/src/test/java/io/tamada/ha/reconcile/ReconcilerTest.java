@@ -49,7 +49,7 @@ class ReconcilerTest {
         assertThat(reconcile(() -> null)).isFalse();
         now = GRACE;
         assertThat(ports.problems())
-                .containsExactly(CODE.problem("the port is not 2", "free the port"));
+                .containsExactly(CODE.finding("the port is not 2", "free the port"));
 
         assertThat(
                         reconcile(() -> {
@@ -72,7 +72,7 @@ class ReconcilerTest {
         now = GRACE;
         assertThat(ports.problems())
                 .containsExactly(
-                        CODE.problem("the port is not 2: address in use", "free the port"));
+                        CODE.finding("the port is not 2: address in use", "free the port"));
         ports.retainOnly(Set.of());
         assertThat(ports.problems()).isEmpty();
     }
@@ -98,7 +98,7 @@ class ReconcilerTest {
         wanted = 3;
         reconcile(() -> "reserved");
         assertThat(ports.problems())
-                .containsExactly(CODE.problem("the port is not 3: reserved", "free the port"));
+                .containsExactly(CODE.finding("the port is not 3: reserved", "free the port"));
     }
 
     @Test
@@ -111,7 +111,7 @@ class ReconcilerTest {
         now = GRACE;
         assertThat(ports.problems())
                 .containsExactly(
-                        CODE.problem(
+                        CODE.finding(
                                 "port could not be checked or updated: connection refused",
                                 "free the port"));
     }

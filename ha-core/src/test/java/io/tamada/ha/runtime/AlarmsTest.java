@@ -13,7 +13,6 @@ import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.Decision;
@@ -172,17 +171,17 @@ class AlarmsTest {
                 second,
                 storageFault,
                 Stream.of(problems)
-                        .<Problem>map(text -> AlarmCode.OTHER.finding(text, ""))
+                        .<Finding>map(text -> AlarmCode.OTHER.finding(text, ""))
                         .toList());
     }
 
     private List<Severity> severities(int second, Finding... reported) {
-        return alarms(second, null, List.<Problem>of(reported)).stream()
+        return alarms(second, null, List.<Finding>of(reported)).stream()
                 .map(Alarm::severity)
                 .toList();
     }
 
-    private List<Alarm> alarms(int second, @Nullable String storageFault, List<Problem> reported) {
+    private List<Alarm> alarms(int second, @Nullable String storageFault, List<Finding> reported) {
         Observation seen = observation(second, store, storageFault);
         Step step =
                 new Step(

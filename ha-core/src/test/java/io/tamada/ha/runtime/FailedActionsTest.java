@@ -3,7 +3,7 @@ package io.tamada.ha.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.WriteResult;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.port.OrderResult;
@@ -38,7 +38,7 @@ class FailedActionsTest implements TimeSource {
         return Instant.EPOCH;
     }
 
-    private List<Problem> cycle(Map<Rule, Outcome> outcomes, @Nullable String memberKeyError) {
+    private List<Finding> cycle(Map<Rule, Outcome> outcomes, @Nullable String memberKeyError) {
         nanos += Duration.ofSeconds(10).toNanos();
         failures.cycleEnded(outcomes, memberKeyError);
         return failures.problems();

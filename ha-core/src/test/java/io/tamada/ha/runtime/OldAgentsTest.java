@@ -3,9 +3,9 @@ package io.tamada.ha.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.internal.MemberExtras;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ class OldAgentsTest {
     private static final MemberName SELF = MemberName.of("a");
     private static final MemberName OTHER = MemberName.of("b");
 
-    private static List<Problem> beside(MemberName name, Map<String, Object> fields) {
+    private static List<Finding> beside(MemberName name, Map<String, Object> fields) {
         MemberStatus member = MemberStatus.builder(name).extra(MemberExtras.parse(fields)).build();
         return OldAgents.problems(ClusterView.builder().member(member).build(), SELF);
     }
@@ -28,7 +28,7 @@ class OldAgentsTest {
     void aMemberOfAnUnsupportedReleaseIsNamed(String software) {
         assertThat(beside(OTHER, Map.of("software", software)))
                 .singleElement()
-                .extracting(Problem::text)
+                .extracting(Finding::text)
                 .asString()
                 .contains("b runs " + software, "0.6.0");
     }

@@ -7,7 +7,6 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.HaTimings;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Versioned;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +83,7 @@ final class StoreCheck implements Check {
         // The members run an embedded DCS, so it is down until a majority of them has started.
         boolean expected = context.storeIsEmbedded() && !context.hasData();
         String section = context.named(context.local().storeSection()) + ": ";
-        for (Problem cause : probe.causes()) {
+        for (Finding cause : probe.causes()) {
             found.add(
                     expected && !cause.code().equals(AccessDenial.CODE)
                             ? Topic.STORE.warning(

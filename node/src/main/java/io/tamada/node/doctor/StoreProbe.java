@@ -5,8 +5,8 @@ import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.HaTimings;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import java.util.List;
 ///   response
 /// @param causes why a read has failed, if the backend can tell
 /// @param voters the addresses of an embedded DCS's voters; empty if they are unknown
-record StoreProbe(ReadResult result, Duration latency, List<Problem> causes, List<String> voters) {
+record StoreProbe(ReadResult result, Duration latency, List<Finding> causes, List<String> voters) {
 
     private static final int READS = 2;
 

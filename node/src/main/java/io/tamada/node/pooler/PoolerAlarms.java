@@ -1,7 +1,7 @@
 package io.tamada.node.pooler;
 
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -57,7 +57,7 @@ record PoolerAlarms(
                         "list each process in pgbouncer.instances by its own socket directory, instead of this address"));
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return Stream.of(control, target, pause, login, sharing)
                 .flatMap(kind -> kind.problems().stream())
                 .toList();

@@ -6,9 +6,9 @@ import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.internal.ServerListener;
 import io.tamada.ha.time.Deadline;
@@ -103,7 +103,7 @@ public final class Poolers implements AutoCloseable {
     }
 
     /// Returns the differences from the wanted state that last.
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return alarms.problems();
     }
 

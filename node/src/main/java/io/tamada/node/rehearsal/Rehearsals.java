@@ -11,10 +11,10 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
@@ -205,7 +205,7 @@ public final class Rehearsals implements AutoCloseable {
     /// Returns what this member, as a standby, has found about its upstream and the archive. A
     /// stream outlives a change of the password or the access rules, so that would show only in a
     /// failover.
-    public List<Problem> findings() {
+    public List<Finding> findings() {
         HaStatus status = node.status();
         MemberName upstream = PeerRehearsal.streamsFrom(status);
         PeerRehearsal peer = upstream == null ? null : peers.get(upstream);
@@ -217,7 +217,7 @@ public final class Rehearsals implements AutoCloseable {
                                 ? "a new replication connection to %s is refused: %s"
                                         .formatted(upstream, login.outcome().error())
                                 : null);
-        List<Problem> all = new ArrayList<>(upstreamLogin.problems());
+        List<Finding> all = new ArrayList<>(upstreamLogin.problems());
         if (status.postgres() instanceof LocalPostgres.Standby) {
             all.addAll(archive.findings());
         }

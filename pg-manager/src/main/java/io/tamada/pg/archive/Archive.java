@@ -1,8 +1,8 @@
 package io.tamada.pg.archive;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.port.TaskResult;
@@ -128,7 +128,7 @@ public final class Archive implements AutoCloseable {
         }
     }
 
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return Stream.of(delivery.problems(), check.problems(), supply.problems())
                 .flatMap(List::stream)
                 .toList();

@@ -2,8 +2,8 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.time.Deadline;
@@ -89,7 +89,7 @@ final class ArchiveCheck {
         }
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         Search present = search;
         return present == null ? List.of() : present.problems;
     }
@@ -99,11 +99,11 @@ final class ArchiveCheck {
 
         private final Set<String> archived = new HashSet<>();
         private Set<String> holes = Set.of();
-        private List<Problem> lasting = List.of();
+        private List<Finding> lasting = List.of();
         private Duration backoff = SOON;
         private Deadline holesDue = Deadline.after(time, SOON);
 
-        private volatile List<Problem> problems = List.of();
+        private volatile List<Finding> problems = List.of();
 
         Search(Subject subject) {
             this.subject = subject;
@@ -120,7 +120,7 @@ final class ArchiveCheck {
                     // backlog.
                     lasting = holes.stream().filter(before::contains).map(this::hole).toList();
                 }
-                List<Problem> found = new ArrayList<>(lasting);
+                List<Finding> found = new ArrayList<>(lasting);
                 String next = HistoryFiles.name(subject.current().value() + 1);
                 if (commands.has(subject.command(), next)) {
                     found.add(foreign(next));
@@ -173,8 +173,8 @@ final class ArchiveCheck {
             return false;
         }
 
-        private Problem foreign(String history) {
-            return AlarmCode.FOREIGN_TIMELINE.problem(
+        private Finding foreign(String history) {
+            return AlarmCode.FOREIGN_TIMELINE.finding(
                     "the archive has "
                             + history
                             + " of a server that was promoted outside the cluster, so a restore to the latest timeline fails or follows that server",
@@ -182,8 +182,8 @@ final class ArchiveCheck {
                             + subject.current().value());
         }
 
-        private Problem hole(String missing) {
-            return AlarmCode.ARCHIVE_INCOMPLETE.problem(
+        private Finding hole(String missing) {
+            return AlarmCode.ARCHIVE_INCOMPLETE.finding(
                     "the archive lacks "
                             + missing
                             + " from before a change of roles, so a restore of an earlier backup silently ends before it",

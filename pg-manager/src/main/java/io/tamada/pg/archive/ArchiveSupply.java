@@ -1,9 +1,9 @@
 package io.tamada.pg.archive;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
@@ -32,7 +32,7 @@ final class ArchiveSupply {
 
     private record Place(String command, Timeline timeline, Lsn position) {}
 
-    private record Result(Place place, Problem problem) {}
+    private record Result(Place place, Finding problem) {}
 
     ArchiveSupply(Background background, DataDirectory data, ArchiveCommands commands) {
         this.data = data;
@@ -59,18 +59,18 @@ final class ArchiveSupply {
             job.poll(
                     INTERVAL,
                     () -> {
-                        Problem found = examine(now);
+                        Finding found = examine(now);
                         finding = found == null ? null : new Result(now, found);
                     });
         }
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         Result known = finding;
         return known != null && known.place().equals(place) ? List.of(known.problem()) : List.of();
     }
 
-    private @Nullable Problem examine(Place at) throws IOException, InterruptedException {
+    private @Nullable Finding examine(Place at) throws IOException, InterruptedException {
         HistoryFiles files = new HistoryFiles(data);
         int own = at.timeline().value();
         int newest = files.newest(own);
@@ -112,8 +112,8 @@ final class ArchiveSupply {
         return WalSegment.name(data.effectiveHistory(latest), latest, number, size);
     }
 
-    private static Problem problem(String cause, String remedy) {
-        return AlarmCode.STANDBY_WITHOUT_WAL.problem(
+    private static Finding problem(String cause, String remedy) {
+        return AlarmCode.STANDBY_WITHOUT_WAL.finding(
                 "the standby receives no WAL from the archive (" + cause + ")", remedy);
     }
 }

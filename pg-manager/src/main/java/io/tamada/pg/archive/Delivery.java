@@ -2,8 +2,8 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
@@ -86,7 +86,7 @@ final class Delivery implements AutoCloseable {
 
     private volatile boolean handedOver;
 
-    private record Report(List<Problem> problems, Deadline from) {}
+    private record Report(List<Finding> problems, Deadline from) {}
 
     Delivery(
             Background background,
@@ -109,7 +109,7 @@ final class Delivery implements AutoCloseable {
         job = background.job("archive-delivery");
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         Report now = report;
         return now != null && now.from().hasPassed() ? now.problems() : List.of();
     }
@@ -152,7 +152,7 @@ final class Delivery implements AutoCloseable {
         } catch (IOException e) {
             publish(
                     List.of(
-                            AlarmCode.WAL_NOT_ARCHIVED.problem(
+                            AlarmCode.WAL_NOT_ARCHIVED.finding(
                                     "could not process the WAL that waits for the archive: "
                                             + Errors.text(e),
                                     "check the disk and the permissions")),
@@ -207,7 +207,7 @@ final class Delivery implements AutoCloseable {
                 backlog.prune();
             }
         }
-        List<Problem> found = problems(backlog, spool, course, error);
+        List<Finding> found = problems(backlog, spool, course, error);
         publish(found, error != null);
         if (active && !backlog.needsWal()) {
             released.run();
@@ -251,10 +251,10 @@ final class Delivery implements AutoCloseable {
         }
     }
 
-    private List<Problem> problems(
+    private List<Finding> problems(
             Backlog backlog, Spool spool, Course course, @Nullable String error)
             throws IOException {
-        List<Problem> found = new ArrayList<>();
+        List<Finding> found = new ArrayList<>();
         waiting(backlog.wal, DeliveryRound.missed(data, course, backlog.waiting()), error)
                 .ifPresent(found::add);
         waiting(spool.queue, DeliveryRound.missed(data, course, spool.queue.waiting()), error)
@@ -262,7 +262,7 @@ final class Delivery implements AutoCloseable {
         List<String> lost = backlog.lost();
         if (!lost.isEmpty()) {
             found.add(
-                    AlarmCode.ARCHIVE_INCOMPLETE.problem(
+                    AlarmCode.ARCHIVE_INCOMPLETE.finding(
                             "WAL was removed before it was archived, so earlier backups cannot be restored past "
                                     + lost.getFirst(),
                             "take a new base backup, then delete " + backlog.file()));
@@ -270,12 +270,12 @@ final class Delivery implements AutoCloseable {
         return found;
     }
 
-    private static Optional<Problem> waiting(
+    private static Optional<Finding> waiting(
             WalQueue queue, List<String> names, @Nullable String error) {
         return names.stream()
                 .findFirst()
                 .map(first ->
-                        AlarmCode.WAL_NOT_ARCHIVED.problem(
+                        AlarmCode.WAL_NOT_ARCHIVED.finding(
                                 "%s%s from before a change of roles is not archived, and a restore may end there%s"
                                         .formatted(
                                                 first,
@@ -287,7 +287,7 @@ final class Delivery implements AutoCloseable {
                                         + queue.ready(first)));
     }
 
-    private void publish(List<Problem> problems, boolean atOnce) {
+    private void publish(List<Finding> problems, boolean atOnce) {
         Report before = report;
         Deadline from =
                 before != null && !atOnce

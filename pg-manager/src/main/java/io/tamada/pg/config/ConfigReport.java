@@ -1,9 +1,9 @@
 package io.tamada.pg.config;
 
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
-import io.tamada.ha.model.Problem;
 import io.tamada.pg.ConfigurationCheck;
 import io.tamada.pg.config.trial.TrialOutcome;
 import io.tamada.pg.config.trial.Trials;
@@ -33,7 +33,7 @@ final class ConfigReport {
     private static final System.Logger LOG = System.getLogger(Configuration.class.getName());
 
     private volatile List<String> recoveryProblems = List.of();
-    private volatile List<Problem> logged = List.of();
+    private volatile List<Finding> logged = List.of();
 
     private final Trials trials;
     private final LastGood lastGood;
@@ -61,15 +61,15 @@ final class ConfigReport {
     }
 
     void logNewProblems() {
-        List<Problem> before = logged;
+        List<Finding> before = logged;
         logged = problems();
         logged.stream()
                 .filter(problem -> !before.contains(problem))
                 .forEach(problem -> LOG.log(System.Logger.Level.WARNING, problem.text()));
     }
 
-    List<Problem> problems() {
-        List<Problem> problems = new ArrayList<>();
+    List<Finding> problems() {
+        List<Finding> problems = new ArrayList<>();
 
         Verdict own = trials.verdict(role.current());
         if (own != null) {
@@ -79,13 +79,13 @@ final class ConfigReport {
         rejections(trials.verdicts())
                 .forEach(text ->
                         problems.add(
-                                ServerAlarms.CONFIGURATION_REJECTED.problem(
+                                ServerAlarms.CONFIGURATION_REJECTED.finding(
                                         text,
                                         "the previous value stays in force; correct it, or run tamadactl edit-config --undo")));
         StartRecord.Fallback fallback = lastGood.fallback();
         if (fallback != null) {
             problems.add(
-                    ServerAlarms.CONFIGURATION_FALLBACK.problem(
+                    ServerAlarms.CONFIGURATION_FALLBACK.finding(
                             "running with the previous values of "
                                     + ServerConfig.paths(fallback.settings())
                                     + ", because with the new ones "
@@ -96,8 +96,8 @@ final class ConfigReport {
         return problems;
     }
 
-    private static Problem corrected(String text) {
-        return ServerAlarms.SETTING_REJECTED.problem(
+    private static Finding corrected(String text) {
+        return ServerAlarms.SETTING_REJECTED.finding(
                 text, "correct it with tamadactl edit-config or in the local file");
     }
 

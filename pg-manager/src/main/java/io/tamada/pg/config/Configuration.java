@@ -1,9 +1,9 @@
 package io.tamada.pg.config;
 
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.TaskResult;
@@ -594,7 +594,7 @@ public final class Configuration implements AutoCloseable {
     }
 
     /// Returns the configuration problems, each with its remedy.
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return Stream.of(restart.problems(), report.problems(), rewrites.problems())
                 .flatMap(List::stream)
                 .toList();

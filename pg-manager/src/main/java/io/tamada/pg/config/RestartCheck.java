@@ -1,6 +1,6 @@
 package io.tamada.pg.config;
 
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.pg.config.trial.Trials;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
@@ -70,12 +70,12 @@ final class RestartCheck {
         obstacle = null;
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         String text = obstacle;
         return text == null
                 ? List.of()
                 : List.of(
-                        ServerAlarms.RESTART_WOULD_FAIL.problem(
+                        ServerAlarms.RESTART_WOULD_FAIL.finding(
                                 text, "correct this before the next restart"));
     }
 }

@@ -1,9 +1,9 @@
 package io.tamada.pg.health;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.config.file.ConfigFiles;
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reports a [ClosedStandby] as the standby that it is. Thread-safe.
 public final class ClosedStandbyProbe {
-    static final Problem PROBLEM =
-            AlarmCode.STANDBY_REFUSES_QUERIES.problem(
+    static final Finding PROBLEM =
+            AlarmCode.STANDBY_REFUSES_QUERIES.finding(
                     "this standby confirms commits and can be promoted, but accepts no connections",
                     "wait for the transactions on the primary that have more than 64 subtransactions, or end them");
 

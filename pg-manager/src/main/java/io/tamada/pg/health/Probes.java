@@ -1,9 +1,9 @@
 package io.tamada.pg.health;
 
 import io.tamada.dcs.peer.MemberObservations;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.WalShortage;
 import io.tamada.ha.port.PostgresFacts;
@@ -143,12 +143,12 @@ public final class Probes {
                 .refusesQueries(refusesQueries);
     }
 
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return Stream.of(
                         checks.findings(),
                         answers.problems(),
-                        refusesQueries ? List.of(ClosedStandbyProbe.PROBLEM) : List.<Problem>of())
-                .<Problem>flatMap(List::stream)
+                        refusesQueries ? List.of(ClosedStandbyProbe.PROBLEM) : List.<Finding>of())
+                .flatMap(List::stream)
                 .toList();
     }
 

@@ -1,9 +1,9 @@
 package io.tamada.pg.health;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
@@ -147,10 +147,10 @@ public final class ServerAnswers {
     }
 
     /// Returns the problem of a standby that runs without the [RestoreGate].
-    List<Problem> problems() {
+    List<Finding> problems() {
         return bypassesGate
                 ? List.of(
-                        AlarmCode.ARCHIVE_UNGUARDED.problem(
+                        AlarmCode.ARCHIVE_UNGUARDED.finding(
                                 "this standby runs restore_command directly, so a failover waits for the archive, and an unfinished segment from there can erase commits",
                                 "set it in postgresql.recovery_conf, to a command of less than 800 bytes, and restart this standby"))
                 : List.of();

@@ -1,8 +1,8 @@
 package io.tamada.pg.hooks;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberRole;
-import io.tamada.ha.model.Problem;
 import io.tamada.pg.hooks.Callbacks.Event;
 import java.util.EnumMap;
 import java.util.List;
@@ -87,11 +87,11 @@ final class CallbackFailures {
     }
 
     /// @param reload the command that reloads this member
-    synchronized List<Problem> problems(Predicate<Event> isSet, String reload) {
+    synchronized List<Finding> problems(Predicate<Event> isSet, String reload) {
         return failures.values().stream()
                 .filter(each -> isSet.test(each.notice().event()))
                 .map(each ->
-                        AlarmCode.CALLBACK_FAILED.problem(
+                        AlarmCode.CALLBACK_FAILED.finding(
                                 each.notice().event().setting() + " " + each.what(),
                                 remedy(each) + reload))
                 .toList();

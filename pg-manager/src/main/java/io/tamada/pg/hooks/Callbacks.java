@@ -1,7 +1,7 @@
 package io.tamada.pg.hooks;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberRole;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.port.PlatformThreads;
@@ -67,7 +67,7 @@ public final class Callbacks {
 
     /// Returns the failures that no later callback has made up for, except those of callbacks that
     /// are no longer set.
-    public List<Problem> problems(ServerSettings settings) {
+    public List<Finding> problems(ServerSettings settings) {
         return failures.problems(
                 event -> isSet(settings, event),
                 "tamadactl reload CLUSTER " + Values.shellWord(settings.name.value()));

@@ -1,7 +1,7 @@
 package io.tamada.pg.os;
 
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
 import java.util.List;
@@ -33,12 +33,12 @@ public final class Background implements AutoCloseable {
     }
 
     /// Called in every HA cycle, so it also retries the jobs that got no thread.
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         jobs.forEach(Job::startPending);
         return jobs.stream()
                 .flatMap(job -> Stream.ofNullable(job.failure()))
                 .map(failure ->
-                        CHECK_FAILED.problem(
+                        CHECK_FAILED.finding(
                                 failure,
                                 "see the agent log; until then the absence of its alarms means nothing"))
                 .toList();

@@ -2,9 +2,9 @@ package io.tamada.pg.replication;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.port.SlotRecord;
@@ -38,7 +38,7 @@ final class IdleSlots {
     private record Idle(Lsn position, Lsn end, long sinceNanos) {}
 
     private Map<String, Idle> idle = Map.of();
-    private volatile List<Problem> problems = List.of();
+    private volatile List<Finding> problems = List.of();
 
     /// Without `use_slots` every slot is the operator's. A managed slot that no member or setting
     /// needs is dropped, except in a pause.
@@ -68,7 +68,7 @@ final class IdleSlots {
         }
 
         Map<String, Idle> next = new HashMap<>();
-        List<Problem> found = new ArrayList<>();
+        List<Finding> found = new ArrayList<>();
         if (seen instanceof LocalPostgres.Primary primary) {
             primary.server()
                     .slots()
@@ -115,13 +115,13 @@ final class IdleSlots {
                 && server.senders().stream().anyMatch(sender -> sender.state().equals("startup"));
     }
 
-    private static Problem problem(String slot, String why) {
-        return AlarmCode.SLOT_RETAINS_WAL.problem(
+    private static Finding problem(String slot, String why) {
+        return AlarmCode.SLOT_RETAINS_WAL.finding(
                 "replication slot %s has no consumer, retains WAL and %s".formatted(slot, why),
                 "start its consumer; only if that is gone for good, drop the slot with pg_drop_replication_slot()");
     }
 
-    List<Problem> problems() {
+    List<Finding> problems() {
         return problems;
     }
 }

@@ -1,8 +1,8 @@
 package io.tamada.pg.replication;
 
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.Timeline;
@@ -181,7 +181,7 @@ public final class Replication {
         return record.current();
     }
 
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return idle.problems();
     }
 

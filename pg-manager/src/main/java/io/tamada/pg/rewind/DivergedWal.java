@@ -2,9 +2,9 @@ package io.tamada.pg.rewind;
 
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.internal.Errors;
@@ -102,10 +102,10 @@ public final class DivergedWal {
         lost = found;
     }
 
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return lost.entrySet().stream()
                 .map(saved ->
-                        ServerAlarms.COMMITS_LOST.problem(
+                        ServerAlarms.COMMITS_LOST.finding(
                                 "the cluster has lost %s that clients may have seen acknowledged, and their WAL is saved in %s"
                                         .formatted(commits(saved.getValue()), saved.getKey()),
                                 "see transactions.txt there, recover what you need, and then move or delete that directory"))

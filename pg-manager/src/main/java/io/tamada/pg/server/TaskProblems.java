@@ -1,7 +1,7 @@
 package io.tamada.pg.server;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
 import java.util.Objects;
@@ -13,21 +13,21 @@ import org.jspecify.annotations.Nullable;
 public final class TaskProblems {
 
     /// A resolved problem that is still reported for some time.
-    public record Notice(Problem problem, Deadline until) {}
+    public record Notice(Finding problem, Deadline until) {}
 
     /// @param notArchived a demotion of the cluster could not archive its last WAL
     /// @param rewind why the last rewind must be retried
     /// @param shutdown what blocked the last shutdown
     private record State(
-            @Nullable Problem notArchived, @Nullable Problem rewind, @Nullable Notice shutdown) {}
+            @Nullable Finding notArchived, @Nullable Finding rewind, @Nullable Notice shutdown) {}
 
     private final AtomicReference<State> state = new AtomicReference<>(new State(null, null, null));
 
-    public void archivingEnded(@Nullable Problem problem) {
+    public void archivingEnded(@Nullable Finding problem) {
         state.updateAndGet(s -> new State(problem, s.rewind(), s.shutdown()));
     }
 
-    public void rewindEnded(@Nullable Problem problem) {
+    public void rewindEnded(@Nullable Finding problem) {
         state.updateAndGet(s -> new State(s.notArchived(), problem, s.shutdown()));
     }
 
@@ -43,7 +43,7 @@ public final class TaskProblems {
         }
     }
 
-    public List<Problem> current() {
+    public List<Finding> current() {
         State now = state.get();
         Notice notice = now.shutdown();
         return Stream.of(

@@ -1,6 +1,6 @@
 package io.tamada.pg.task;
 
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
@@ -84,10 +84,10 @@ public final class PromotionCheckpoint {
         }
     }
 
-    public List<Problem> problems() {
+    public List<Finding> problems() {
         return stalled
                 ? List.of(
-                        ServerAlarms.CHECKPOINT_STALLED.problem(
+                        ServerAlarms.CHECKPOINT_STALLED.finding(
                                 "the checkpoint after the promotion is making no progress, and pg_rewind on other members is waiting for it",
                                 "check the checkpointer process and the disks"))
                 : List.of();

@@ -247,7 +247,7 @@ public final class Shutdown {
             return disconnected.isEmpty()
                     ? null
                     : new TaskProblems.Notice(
-                            ServerAlarms.SHUTDOWN_BLOCKED.problem(
+                            ServerAlarms.SHUTDOWN_BLOCKED.finding(
                                     "the consumers of logical slots "
                                             + disconnected
                                             + " blocked the last shutdown and were disconnected",

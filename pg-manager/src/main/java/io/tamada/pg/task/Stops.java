@@ -1,7 +1,7 @@
 package io.tamada.pg.task;
 
 import io.tamada.ha.model.AlarmCode;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
@@ -62,10 +62,10 @@ public final class Stops {
         } catch (IOException e) {
             problem = e.toString();
         }
-        Problem alarm =
+        Finding alarm =
                 problem == null
                         ? null
-                        : AlarmCode.NOT_ARCHIVED.problem(
+                        : AlarmCode.NOT_ARCHIVED.finding(
                                 "the shutdown checkpoint was not archived (" + problem + ")",
                                 "archive the last WAL segments manually before promoting a cluster that restores from the archive");
         taskProblems.archivingEnded(alarm);

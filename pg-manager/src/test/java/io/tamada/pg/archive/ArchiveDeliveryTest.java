@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
@@ -301,7 +301,7 @@ class ArchiveDeliveryTest extends ServerFixture {
         awaitArchived(two, fill(two, 1));
         ManualTime time = new ManualTime();
         ArchiveCheck check = TestArchive.check(two, time);
-        BiFunction<LocalPostgres, Integer, List<Problem>> problems =
+        BiFunction<LocalPostgres, Integer, List<Finding>> problems =
                 (seen, confirmed) -> {
                     time.advance(Duration.ofHours(1));
                     check.update(

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.ArchiveNeed;
@@ -131,7 +131,7 @@ class StandbyArchiveTest extends ServerFixture {
         TestServer.awaitTrue("a request for " + name, () -> lines(requests).contains(name));
     }
 
-    private static List<Problem> alarms(TestServer server, AlarmCode code) {
+    private static List<Finding> alarms(TestServer server, AlarmCode code) {
         return server.manager.currentProblems().stream()
                 .filter(p -> p.code().equals(code))
                 .toList();

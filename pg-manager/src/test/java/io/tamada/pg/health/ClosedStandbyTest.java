@@ -3,9 +3,9 @@ package io.tamada.pg.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
@@ -132,7 +132,7 @@ class ClosedStandbyTest extends ServerFixture {
 
         assertThat(standby.manager.facts().refusesQueries()).isTrue();
         assertThat(standby.manager.currentProblems())
-                .extracting(Problem::code)
+                .extracting(Finding::code)
                 .contains(AlarmCode.STANDBY_REFUSES_QUERIES);
         assertThat(standby.manager.recheck(standby.look(), standby.soon()))
                 .isInstanceOf(LocalPostgres.Standby.class);

@@ -3,9 +3,9 @@ package io.tamada.pg.hooks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
-import io.tamada.ha.model.Problem;
 import io.tamada.pg.Scripts;
 import io.tamada.pg.hooks.Callbacks.Event;
 import io.tamada.pg.os.CommandRunner;
@@ -54,7 +54,7 @@ class CallbackFailuresTest {
     }
 
     private List<String> messages() {
-        return callbacks.problems(settings()).stream().map(Problem::message).toList();
+        return callbacks.problems(settings()).stream().map(Finding::message).toList();
     }
 
     private void awaitAlarms(String... expected) {

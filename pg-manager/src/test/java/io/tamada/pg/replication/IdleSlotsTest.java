@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.model.Problem;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.port.SlotRecord;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
@@ -35,7 +35,7 @@ class IdleSlotsTest extends ServerFixture {
                         },
                 () -> free,
                 Duration.ofSeconds(seconds).toNanos());
-        return slots.problems().stream().map(Problem::message).toList();
+        return slots.problems().stream().map(Finding::message).toList();
     }
 
     @Test
@@ -68,7 +68,7 @@ class IdleSlotsTest extends ServerFixture {
         ClusterSettings cluster =
                 ClusterSettings.of(
                         ConfigDocument.of(Map.of("postgresql", Map.of("use_slots", true))));
-        IntFunction<List<Problem>> problemsAt =
+        IntFunction<List<Finding>> problemsAt =
                 seconds -> {
                     slots.update(
                             server.primary(),

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PostgresState;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresOrder;
@@ -119,7 +119,7 @@ class DivergedWalTest {
         }
     }
 
-    private List<Problem> alarms() {
+    private List<Finding> alarms() {
         return one.manager.currentProblems().stream()
                 .filter(problem -> problem.code().equals(ServerAlarms.COMMITS_LOST))
                 .toList();

@@ -138,7 +138,7 @@ class HealthCodesTest {
     @Test
     void aStandbyThatRefusesQueriesIsNotHealthy() {
         Alarm alarm =
-                AlarmCode.STANDBY_REFUSES_QUERIES.problem("closed", "wait").since(Instant.EPOCH);
+                AlarmCode.STANDBY_REFUSES_QUERIES.finding("closed", "wait").since(Instant.EPOCH);
         HaStatus status = replica().build().toBuilder().alarms(List.of(alarm)).build();
 
         assertThat(HealthCodes.code(HealthCheck.HEALTH, Map.of(), status, NOW))

@@ -7,10 +7,10 @@ import io.tamada.ha.HaStatus;
 import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.internal.RelayedPostgres;
@@ -102,14 +102,14 @@ class AlarmTest {
 
     @Test
     void a_server_runs_with_less_than_its_settings_say() {
-        List<Problem> problems =
+        List<Finding> problems =
                 Stream.of("work_mem", "jit", "no_such", "lc_messages", "fsync")
-                        .map(name -> AlarmCode.OTHER.problem(name, ""))
+                        .map(name -> AlarmCode.OTHER.finding(name, ""))
                         .toList();
         PostgresControl server =
                 new RelayedPostgres(new IdlePostgres()) {
                     @Override
-                    public List<Problem> currentProblems() {
+                    public List<Finding> currentProblems() {
                         return problems;
                     }
                 };

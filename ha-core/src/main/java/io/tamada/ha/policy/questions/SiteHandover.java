@@ -1,8 +1,8 @@
 package io.tamada.ha.policy.questions;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Observation;
@@ -31,11 +31,11 @@ public final class SiteHandover {
     }
 
     /// Returns the standby leader's alarm; null if there is none.
-    public static @Nullable Problem problem(Observation seen) {
+    public static @Nullable Finding problem(Observation seen) {
         return isOpen(seen)
                         && seen.lease() != null
                         && seen.postgres() instanceof LocalPostgres.Standby
-                ? AlarmCode.SITE_HANDOVER_INCOMPLETE.problem(
+                ? AlarmCode.SITE_HANDOVER_INCOMPLETE.finding(
                         "the other site is not known to have the last WAL of "
                                 + from(seen)
                                 + ", so its promotion may lose commits; this cluster keeps them and is not rewound",

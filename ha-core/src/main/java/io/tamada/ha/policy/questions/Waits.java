@@ -2,11 +2,11 @@ package io.tamada.ha.policy.questions;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.Decision;
@@ -73,7 +73,7 @@ public final class Waits {
 
     /// Returns the alarm for a long wait; null if the member is in a steady state, makes progress
     /// or has waited only briefly.
-    public static @Nullable Problem problem(Observation seen, Step step) {
+    public static @Nullable Finding problem(Observation seen, Step step) {
         // A running cluster needs a moment to register again in a DCS that has lost its keys.
         if (step.decision().rule() == Rule.LEADER_IN_OTHER_DCS
                 && step.memory().cluster().lastHealthy() == null) {
@@ -95,11 +95,11 @@ public final class Waits {
                 && !(view.initialization() instanceof Initialization.Absent)) {
             return hasMemberWithData(view, seen.me().name())
                     ? ofNoLeader(step)
-                    : AlarmCode.NO_MEMBER_HAS_DATA.problem(
+                    : AlarmCode.NO_MEMBER_HAS_DATA.finding(
                             "no member has data, but the DCS holds the state of an earlier cluster with this name, which prevents a bootstrap",
                             "start a member that has the data; only if that cluster is gone for good, remove its leftover state with: tamadactl remove CLUSTER");
         }
-        Problem restore = ofRestore(step);
+        Finding restore = ofRestore(step);
         if (restore != null) {
             return restore;
         }
@@ -107,18 +107,18 @@ public final class Waits {
             return ofLeaderInOtherDcs(seen, step.says());
         }
         if (rule == Rule.TWO_BRANCHES) {
-            return AlarmCode.NO_LEADER.problem(
+            return AlarmCode.NO_LEADER.finding(
                     "the cluster has no leader (" + step.says() + ")",
                     "compare their data; to continue the branch of this member, run: tamadactl failover CLUSTER --candidate "
                             + Values.shellWord(seen.me().name().value()));
         }
         if (rule == Rule.WAIT_FOR_MEMBER_AHEAD) {
-            return AlarmCode.NO_LEADER.problem(
+            return AlarmCode.NO_LEADER.finding(
                     "the cluster has no leader (" + step.says() + ")",
                     "check that member's connection to the DCS; the wait ends by itself");
         }
         if (rule == Rule.NOT_IN_FAILSAFE) {
-            return AlarmCode.NO_LEADER.problem(
+            return AlarmCode.NO_LEADER.finding(
                     "the cluster has no leader (" + step.says() + ")",
                     "start the members of that list (%s); only if none of them can be running as a primary, admit this one with: tamadactl edit-config -s failsafe_mode=false"
                             .formatted(
@@ -128,22 +128,22 @@ public final class Waits {
                                             .collect(Collectors.joining(", "))));
         }
         if (rule == Rule.WAIT_FOR_RESUME) {
-            return AlarmCode.LONG_WAIT.problem(
+            return AlarmCode.LONG_WAIT.finding(
                     step.says(), "repair this member, or run: tamadactl resume");
         }
         return switch (rule.topic()) {
             case NOBODY_LEADS -> ofNoLeader(step);
             case THE_STORE_IS_SILENT ->
-                    AlarmCode.DCS_UNREACHABLE.problem(
+                    AlarmCode.DCS_UNREACHABLE.finding(
                             step.says(), "restore the connection to the DCS");
             case DIVERGENCE ->
-                    AlarmCode.LONG_WAIT.problem(
+                    AlarmCode.LONG_WAIT.finding(
                             step.because().isEmpty()
                                     ? step.says()
                                     : String.join("; ", step.because()),
                             "check that the replication role can connect to the leader");
             default ->
-                    AlarmCode.LONG_WAIT.problem(
+                    AlarmCode.LONG_WAIT.finding(
                             step.says(),
                             "check the agent log and the PostgreSQL log on this member");
         };
@@ -155,13 +155,13 @@ public final class Waits {
                 .anyMatch(member -> !member.role().equals(MemberRole.UNINITIALIZED.text()));
     }
 
-    private static Problem ofNoLeader(Step step) {
-        return AlarmCode.NO_LEADER.problem(
+    private static Finding ofNoLeader(Step step) {
+        return AlarmCode.NO_LEADER.finding(
                 "the cluster has no leader (" + step.says() + ")",
                 "start a member that can be promoted; only if none can return, choose another and give up the commits that it lacks with: tamadactl failover");
     }
 
-    private static @Nullable Problem ofWork(Observation seen, ServerHealth.Progress progress) {
+    private static @Nullable Finding ofWork(Observation seen, ServerHealth.Progress progress) {
         Duration start = seen.settings().primaryStartTimeout();
         boolean leads = seen.lease() != null;
         Duration idle = start.isZero() ? IDLE_MAX : clamp(start, IDLE_MAX);
@@ -181,7 +181,7 @@ public final class Waits {
                             ? "; only if that cannot go on, start over with: tamadactl reinit CLUSTER %s --force"
                                     .formatted(Values.shellWord(seen.me().name().value()))
                             : "";
-            return AlarmCode.NO_PROGRESS.problem(
+            return AlarmCode.NO_PROGRESS.finding(
                     work + " makes no progress",
                     "check the logs to see what %s is waiting for%s"
                             .formatted(progress.subject(), otherwise));
@@ -190,29 +190,29 @@ public final class Waits {
                         && seen.postgres() instanceof LocalPostgres.Starting starting
                         && starting.elapsed().compareTo(start) > 0
                         && !start.isZero()
-                ? AlarmCode.SLOW_RECOVERY.problem(
+                ? AlarmCode.SLOW_RECOVERY.finding(
                         "recovery has exceeded primary_start_timeout but continues because it is making progress",
                         "wait for it; the PostgreSQL log shows the progress")
                 : null;
     }
 
     /// Returns the alarm for [Rule#LEADER_IN_OTHER_DCS].
-    private static Problem ofLeaderInOtherDcs(Observation seen, String says) {
-        return AlarmCode.LEADER_IN_OTHER_DCS.problem(
+    private static Finding ofLeaderInOtherDcs(Observation seen, String says) {
+        return AlarmCode.LEADER_IN_OTHER_DCS.finding(
                 says,
                 "give all members the same DCS, namespace and scope; only if no other member can be a primary, or this is a copy, run: tamadactl failover CLUSTER --candidate "
                         + Values.shellWord(seen.me().name().value()));
     }
 
     /// Returns the alarm for a long wait for a restore; null for any other step.
-    private static @Nullable Problem ofRestore(Step step) {
+    private static @Nullable Finding ofRestore(Step step) {
         return switch (step.decision().rule()) {
             case WAIT_FOR_RESTORE ->
-                    AWAITS_RESTORE.problem(
+                    AWAITS_RESTORE.finding(
                             step.says(),
                             "read that member's log, and correct its bootstrap method; only if you want an empty cluster, remove the method and restart its agent, or stop it and restart this one");
             case WAIT_FOR_PARTNERS ->
-                    AWAITS_RESTORE.problem(
+                    AWAITS_RESTORE.finding(
                             step.says(),
                             "start its agent; only if it is gone for good, remove it from partner_addrs and reload");
             default -> null;

@@ -7,9 +7,9 @@ import io.tamada.ha.dcs.LeaseResult;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Peer;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Upstream;
@@ -101,7 +101,7 @@ public final class DecisionContext implements Knowledge {
     }
 
     /// Records a problem that has an alarm of its own as a reason.
-    public void alarm(Problem problem) {
+    public void alarm(Finding problem) {
         String sentence = "ALARM: " + problem.message();
         because(sentence);
         alarms.add(sentence);

@@ -1,10 +1,10 @@
 package io.tamada.ha.policy.state;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.policy.Observed;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +29,11 @@ public record AbandonedWal(MemberName holder, Lsn from, Lsn to, long atNanos) {
             AlarmCode.warning("wal_abandoned", "A failover gave up WAL");
 
     /// Returns the alarm of the new primary; null if its election has abandoned no WAL.
-    public static @Nullable Problem problem(Observed seen, @Nullable AbandonedWal wal) {
+    public static @Nullable Finding problem(Observed seen, @Nullable AbandonedWal wal) {
         return wal != null
                         && seen.postgres() instanceof LocalPostgres.Primary
                         && seen.now() - wal.atNanos < REPORTED_FOR.toNanos()
-                ? WAL_ABANDONED.problem(
+                ? WAL_ABANDONED.finding(
                         "the failover gave up " + wal.text(),
                         "to keep the commits in it, copy the data of "
                                 + wal.holder

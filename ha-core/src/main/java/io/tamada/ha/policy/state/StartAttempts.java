@@ -1,8 +1,8 @@
 package io.tamada.ha.policy.state;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.policy.Observed;
 import java.time.Duration;
@@ -39,12 +39,12 @@ public record StartAttempts(int count, long lastNanos, @Nullable Revision config
     }
 
     /// A start that fails has its own alarm, with the server's error.
-    public static @Nullable Problem problem(Observed seen, @Nullable StartAttempts attempts) {
+    public static @Nullable Finding problem(Observed seen, @Nullable StartAttempts attempts) {
         return attempts != null
                         && attempts.count >= WITHOUT_DELAY
                         && seen.postgres() instanceof LocalPostgres.Stopped stopped
                         && stopped.lastFailure() == null
-                ? AlarmCode.START_FAILED.problem(
+                ? AlarmCode.START_FAILED.finding(
                         attempts.text(),
                         "check the PostgreSQL log and fix the cause, and the agent will retry automatically")
                 : null;

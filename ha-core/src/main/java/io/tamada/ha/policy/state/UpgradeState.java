@@ -2,8 +2,8 @@ package io.tamada.ha.policy.state;
 
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailsafeList;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.policy.Observed;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.PostgresTask;
@@ -140,19 +140,19 @@ public record UpgradeState(
     }
 
     /// Returns the alarms of the upgrade.
-    public List<Problem> problems(long now) {
+    public List<Finding> problems(long now) {
         return switch (activity.kind) {
             case WORKS -> List.of();
             case WAITS ->
                     now - activity.sinceNanos < ALARM_AFTER.toNanos()
                             ? List.of()
                             : List.of(
-                                    UpgradeRecord.STALLED.problem(
+                                    UpgradeRecord.STALLED.finding(
                                             "the major upgrade has stalled: " + activity.text,
                                             "see tamadactl upgrade --status"));
             case HELD, HELD_WITHOUT_WAL ->
                     List.of(
-                            UpgradeRecord.UNFINISHED.problem(
+                            UpgradeRecord.UNFINISHED.finding(
                                     "this standby is stopped and keeps the old version, as the way back from a major upgrade",
                                     "run tamadactl upgrade --finish, or --rollback"));
         };

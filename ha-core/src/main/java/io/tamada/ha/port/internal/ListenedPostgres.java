@@ -1,8 +1,8 @@
 package io.tamada.ha.port.internal;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.PostgresState;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
@@ -53,7 +53,7 @@ public final class ListenedPostgres extends RelayedPostgres {
     }
 
     @Override
-    public List<Problem> currentProblems() {
+    public List<Finding> currentProblems() {
         return Stream.concat(
                         super.currentProblems().stream(),
                         listeners.stream().flatMap(listener -> listener.problems().stream()))

@@ -3,10 +3,10 @@ package io.tamada.ha.port.internal;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PendingRestart;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineOrigin;
@@ -63,7 +63,7 @@ public class RelayedPostgres implements PostgresControl {
     }
 
     @Override
-    public List<Problem> currentProblems() {
+    public List<Finding> currentProblems() {
         return server.get().currentProblems();
     }
 

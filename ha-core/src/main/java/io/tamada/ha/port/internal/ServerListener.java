@@ -1,7 +1,7 @@
 package io.tamada.ha.port.internal;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
@@ -45,7 +45,7 @@ public interface ServerListener {
     }
 
     /// Returns problems that become alarms of the member.
-    default List<Problem> problems() {
+    default List<Finding> problems() {
         return List.of();
     }
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberRole;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
@@ -69,7 +69,7 @@ class ConfigurationTrialTest extends ServerFixture {
     private static List<String> alarms(TestServer server, String code) {
         return server.manager.currentProblems().stream()
                 .filter(p -> p.code().id().equals(code))
-                .map(Problem::message)
+                .map(Finding::message)
                 .toList();
     }
 

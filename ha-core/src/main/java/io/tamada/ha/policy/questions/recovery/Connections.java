@@ -1,8 +1,8 @@
 package io.tamada.ha.policy.questions.recovery;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.policy.Observation;
@@ -51,7 +51,7 @@ public final class Connections {
     }
 
     /// Returns the alarm for failing connections; null while they succeed.
-    public static @Nullable Problem problem(Observation seen) {
+    public static @Nullable Finding problem(Observation seen) {
         ServerHealth.ConnectionFailure failure = lasting(seen);
         if (failure == null) {
             return null;
@@ -59,24 +59,24 @@ public final class Connections {
         String detail = " (" + failure.detail() + ")";
         return switch (failure.cause()) {
             case LOGIN_REFUSED ->
-                    AlarmCode.LOGIN_REFUSED.problem(
+                    AlarmCode.LOGIN_REFUSED.finding(
                             "the agent cannot log in to PostgreSQL" + detail,
                             "correct postgresql.authentication.superuser or pg_hba, then reload the agent");
             case NO_FREE_CONNECTION ->
-                    AlarmCode.NO_FREE_CONNECTION.problem(
+                    AlarmCode.NO_FREE_CONNECTION.finding(
                             "all connection slots of PostgreSQL are in use" + detail,
                             "terminate idle sessions, or increase max_connections or superuser_reserved_connections");
             case OVERLOADED ->
-                    AlarmCode.OVERLOADED.problem(
+                    AlarmCode.OVERLOADED.finding(
                             "PostgreSQL is too busy to accept connections in time" + detail,
                             "reduce the load; overload does not trigger a failover");
             case MONITORING_FAILS ->
-                    AlarmCode.MONITORING_FAILS.problem(
+                    AlarmCode.MONITORING_FAILS.finding(
                             "the agent cannot monitor PostgreSQL, which may still be serving clients"
                                     + detail,
                             "check the PostgreSQL log, and run tamadactl restart if clients also fail");
             case NOT_ACCEPTING ->
-                    AlarmCode.NOT_ACCEPTING.problem(
+                    AlarmCode.NOT_ACCEPTING.finding(
                             "PostgreSQL accepts no new connections" + detail,
                             seen.settings().paused()
                                     ? "restart it, or resume the cluster"

@@ -4,12 +4,12 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.HostFault;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.MissingWal;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.internal.Values;
@@ -49,15 +49,15 @@ public final class Problems {
     private Problems() {}
 
     /// Returns the problem of a failed reinitialization that left the old data in place.
-    public static Problem ofFailedCopy(Observation seen, String problem) {
-        return AlarmCode.REINIT_FAILED.problem(
+    public static Finding ofFailedCopy(Observation seen, String problem) {
+        return AlarmCode.REINIT_FAILED.finding(
                 "the data could not be copied anew (" + problem + ")",
                 "fix the cause, then run: " + Replacement.command(seen));
     }
 
     /// Returns the problem of a failed copy into an empty data directory.
-    public static Problem ofMissingCopy(String problem) {
-        return AlarmCode.CLONE_FAILED.problem(
+    public static Finding ofMissingCopy(String problem) {
+        return AlarmCode.CLONE_FAILED.finding(
                 "there is no data, because creating the replica failed (" + problem + ")",
                 "fix the cause, and the agent will retry automatically");
     }
@@ -65,11 +65,11 @@ public final class Problems {
     /// Returns the problems that the agent will not resolve by itself, causes first.
     ///
     /// @param memory the state left by the last HA cycle
-    public static List<Problem> of(Observation seen, Memory memory) {
+    public static List<Finding> of(Observation seen, Memory memory) {
         boolean halfRewound =
                 seen.data().interrupted() == DataFacts.Interrupted.REWIND
                         && !(seen.task() instanceof TaskView.Running);
-        Problem diverged = seen.lease() == null ? of(seen, memory.rewind()) : null;
+        Finding diverged = seen.lease() == null ? of(seen, memory.rewind()) : null;
         return Stream.of(
                         ofStorage(seen),
                         halfRewound ? ofInterruptedRewind(seen) : diverged,
@@ -87,8 +87,8 @@ public final class Problems {
                 .toList();
     }
 
-    private static Problem ofInterruptedRewind(Observation seen) {
-        return AlarmCode.REWIND_INTERRUPTED.problem(
+    private static Finding ofInterruptedRewind(Observation seen) {
+        return AlarmCode.REWIND_INTERRUPTED.finding(
                 "pg_rewind was interrupted and left the data inconsistent",
                 mayCloneAfterFailure(seen)
                         ? "make sure that a leader is running, and the agent will replace the data automatically"
@@ -96,28 +96,28 @@ public final class Problems {
     }
 
     /// Returns why PostgreSQL cannot run; null if it is running or no start has failed.
-    private static @Nullable Problem ofServer(Observation seen) {
+    private static @Nullable Finding ofServer(Observation seen) {
         if (seen.postgres() instanceof LocalPostgres.NoData(String problem) && problem != null) {
-            return AlarmCode.DATA_DIRECTORY_UNUSABLE.problem(
+            return AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(
                     problem,
                     "check postgresql.data_dir and its volume; if they are right, "
                             + Replacement.ofDamaged(seen));
         }
-        Problem host = ofHost(seen);
+        Finding host = ofHost(seen);
         if (host != null) {
             return host;
         }
 
         return seen.postgres() instanceof LocalPostgres.Stopped stopped
                         && stopped.lastFailure() != null
-                ? AlarmCode.START_FAILED.problem(
+                ? AlarmCode.START_FAILED.finding(
                         "PostgreSQL does not start: " + stopped.lastFailure(),
                         "check the PostgreSQL log and fix the cause, and the agent will retry automatically")
                 : ofControlFile(seen);
     }
 
     /// A task or an upgrade may be replacing the file.
-    private static @Nullable Problem ofControlFile(Observation seen) {
+    private static @Nullable Finding ofControlFile(Observation seen) {
         boolean damaged =
                 seen.postgres() instanceof LocalPostgres.Stopped stopped
                         && stopped.control() == null
@@ -126,7 +126,7 @@ public final class Problems {
                         && !seen.upgrade().suspendsFailover()
                         && seen.upgrade().step() == null;
         return damaged
-                ? AlarmCode.DATA_DIRECTORY_UNUSABLE.problem(
+                ? AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(
                         "the control file is damaged",
                         "check the storage; " + Replacement.ofDamaged(seen))
                 : null;
@@ -135,7 +135,7 @@ public final class Problems {
     /// Returns the problem of missing WAL; null if none is missing.
     ///
     /// @param clonedNanos when the member was last reinitialized for this reason; null for never
-    public static @Nullable Problem ofMissingWal(Observation seen, @Nullable Long clonedNanos) {
+    public static @Nullable Finding ofMissingWal(Observation seen, @Nullable Long clonedNanos) {
         MissingWal missing = seen.missingWal();
         if (missing == null) {
             return null;
@@ -151,7 +151,7 @@ public final class Problems {
                 missing.archive()
                         ? "check that restore_command can fetch this WAL"
                         : "if a WAL archive has it, as after a restore from a backup, set postgresql.recovery_conf.restore_command";
-        return AlarmCode.WAL_MISSING.problem(missing.problem(), archive + "; otherwise " + remedy);
+        return AlarmCode.WAL_MISSING.finding(missing.problem(), archive + "; otherwise " + remedy);
     }
 
     /// Detects data that has diverged from the last leader although the timeline numbers do not
@@ -193,21 +193,21 @@ public final class Problems {
     }
 
     /// Returns the storage problem; null if the storage is usable.
-    public static @Nullable Problem ofStorage(Observation seen) {
+    public static @Nullable Finding ofStorage(Observation seen) {
         StorageFault fault = StorageFaults.certain(seen);
         return fault != null
-                ? AlarmCode.STORAGE_FAULT.problem(
+                ? AlarmCode.STORAGE_FAULT.finding(
                         fault.problem(), "repair the storage, and the member rejoins")
                 : null;
     }
 
-    public static @Nullable Problem of(Observation seen, RewindState state) {
+    public static @Nullable Finding of(Observation seen, RewindState state) {
         if (Origins.isUnauthorized(seen)) {
             return ofUnauthorizedPromotion(seen);
         }
         return switch (state) {
             case RewindState.Needed _ when isOnLaterTimeline(seen) ->
-                    AlarmCode.DATA_ON_LATER_TIMELINE.problem(
+                    AlarmCode.DATA_ON_LATER_TIMELINE.finding(
                             "the data is on a later timeline than the leader and was kept",
                             "if the DCS was restored from a backup, this member has the latest commits; in any case "
                                     + Replacement.ofDiverged(seen));
@@ -225,18 +225,18 @@ public final class Problems {
         };
     }
 
-    private static Problem ofUnauthorizedPromotion(Observation seen) {
+    private static Finding ofUnauthorizedPromotion(Observation seen) {
         ClusterView view = seen.view();
         return view != null && view.isLeaderless()
-                ? AlarmCode.DATA_DIVERGED.problem(
+                ? AlarmCode.DATA_DIVERGED.finding(
                         "the data has diverged: " + UNAUTHORIZED,
                         "start another member, or discard the commits that only the others have with: tamadactl failover CLUSTER --candidate "
                                 + Values.shellWord(seen.me().name().value()))
                 : diverged(seen, ": " + UNAUTHORIZED);
     }
 
-    private static Problem diverged(Observation seen, String detail) {
-        return AlarmCode.DATA_DIVERGED.problem(
+    private static Finding diverged(Observation seen, String detail) {
+        return AlarmCode.DATA_DIVERGED.finding(
                 "the data has diverged from the leader's" + detail, Replacement.ofDiverged(seen));
     }
 
@@ -285,13 +285,13 @@ public final class Problems {
     }
 
     /// Returns the alarm; null unless the fault lasts or has made a start fail.
-    private static @Nullable Problem ofHost(Observation seen) {
+    private static @Nullable Finding ofHost(Observation seen) {
         HostFault fault = seen.hostFault();
         boolean startFailed =
                 seen.postgres() instanceof LocalPostgres.Stopped stopped
                         && stopped.lastFailure() != null;
         return fault != null && (startFailed || fault.elapsed().compareTo(LASTING) >= 0)
-                ? HOST_FAULT.problem(
+                ? HOST_FAULT.finding(
                         fault.problem(),
                         "check the host's load, free space and limits, and restart the agent if Java was updated; the data is not known to be damaged")
                 : null;

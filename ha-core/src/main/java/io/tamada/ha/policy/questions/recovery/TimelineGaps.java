@@ -2,8 +2,8 @@ package io.tamada.ha.policy.questions.recovery;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.WalSender;
@@ -32,7 +32,7 @@ public final class TimelineGaps {
 
     private TimelineGaps() {}
 
-    public static @Nullable Problem problem(Observation seen) {
+    public static @Nullable Finding problem(Observation seen) {
         TimelineHistory history = seen.data().history();
         if (!(seen.postgres() instanceof LocalPostgres.Primary primary)
                 || history == null
@@ -58,7 +58,7 @@ public final class TimelineGaps {
         Set<String> consumers = consumers(seen, view, primary.server());
         return files.isEmpty() || consumers.isEmpty()
                 ? null
-                : AlarmCode.TIMELINE_GAP.problem(
+                : AlarmCode.TIMELINE_GAP.finding(
                         "a timeline number was skipped: if %s keeps a WAL archive, it lacks %s, and a restore from it silently ends before timeline %s"
                                 .formatted(
                                         String.join(" or ", consumers),

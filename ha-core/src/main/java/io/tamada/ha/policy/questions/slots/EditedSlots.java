@@ -1,8 +1,8 @@
 package io.tamada.ha.policy.questions.slots;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.policy.Observation;
 import java.util.LinkedHashMap;
@@ -60,7 +60,7 @@ public final class EditedSlots {
     }
 
     /// @return null if every logical slot is as defined
-    public static @Nullable Problem problem(Observation seen) {
+    public static @Nullable Finding problem(Observation seen) {
         String slots =
                 differing(seen).entrySet().stream()
                         .map(slot ->
@@ -72,7 +72,7 @@ public final class EditedSlots {
                         .collect(Collectors.joining("; "));
         return slots.isEmpty()
                 ? null
-                : AlarmCode.REPLICATION_SLOTS_DIFFER.problem(
+                : AlarmCode.REPLICATION_SLOTS_DIFFER.finding(
                         slots + "; such a slot is kept, and no new copies are made",
                         "correct the definition; to replace a slot and give up its position, remove it from slots, and declare it again when it is gone");
     }

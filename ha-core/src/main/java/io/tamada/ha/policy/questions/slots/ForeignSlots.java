@@ -2,9 +2,9 @@ package io.tamada.ha.policy.questions.slots;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.policy.Observation;
@@ -71,7 +71,7 @@ public final class ForeignSlots {
 
     /// Returns a former primary's alarm for the failover slots that it may not drop; null if there
     /// are none. PostgreSQL ends the synchronization of all slots at the first such name.
-    public static @Nullable Problem leftovers(Observation seen) {
+    public static @Nullable Finding leftovers(Observation seen) {
         ClusterView view = seen.view();
         if (view == null
                 || !(seen.postgres() instanceof LocalPostgres.Standby standby)
@@ -86,14 +86,14 @@ public final class ForeignSlots {
                         .toList();
         return names.isEmpty()
                 ? null
-                : AlarmCode.STALE_FAILOVER_SLOT.problem(
+                : AlarmCode.STALE_FAILOVER_SLOT.finding(
                         "the failover slots %s date from when this server was a primary; they retain WAL, and stop the synchronization of slots"
                                 .formatted(names),
                         "drop them on this standby with pg_drop_replication_slot(), or take them out of ignore_slots so that the agent does");
     }
 
     /// Returns the leader's alarm for the slots that a failover would lose; null if there are none.
-    public static @Nullable Problem problem(Observation seen) {
+    public static @Nullable Finding problem(Observation seen) {
         ClusterView view = seen.view();
         if (view == null || seen.lease() == null || view.members().size() < 2) {
             return null;
@@ -108,7 +108,7 @@ public final class ForeignSlots {
                         .toList();
         return names.isEmpty()
                 ? null
-                : AlarmCode.SLOT_NOT_PERMANENT.problem(
+                : AlarmCode.SLOT_NOT_PERMANENT.finding(
                         "a failover or switchover would lose the replication slots " + names,
                         "declare them under slots with tamadactl edit-config, or under ignore_slots to accept that; drop those without a consumer");
     }

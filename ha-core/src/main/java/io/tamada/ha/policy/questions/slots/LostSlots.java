@@ -3,9 +3,9 @@ package io.tamada.ha.policy.questions.slots;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.internal.Values;
@@ -87,14 +87,14 @@ public final class LostSlots {
     }
 
     /// @return null if no slot is lost
-    public static @Nullable Problem problem(Observation seen) {
+    public static @Nullable Finding problem(Observation seen) {
         Set<String> lost =
                 seen.store() instanceof StoreAnswer.Seen(ClusterView view)
                         ? kept(seen, view)
                         : Set.of();
         return lost.isEmpty()
                 ? null
-                : AlarmCode.LOGICAL_SLOT_LOST.problem(
+                : AlarmCode.LOGICAL_SLOT_LOST.finding(
                         "logical slots " + lost + " have lost their position",
                         "resynchronize their consumers, then drop and create the slots on the primary, or set "
                                 + OPTION

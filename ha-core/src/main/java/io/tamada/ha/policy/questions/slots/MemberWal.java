@@ -3,9 +3,9 @@ package io.tamada.ha.policy.questions.slots;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.WalShortage;
 import io.tamada.ha.model.internal.SlotNames;
@@ -90,7 +90,7 @@ public final class MemberWal {
 
     /// Returns the leader's alarm for absent members whose WAL it no longer retains; null if there
     /// are none.
-    public static @Nullable Problem problem(Observation seen) {
+    public static @Nullable Finding problem(Observation seen) {
         LocalPostgres.Server server = seen.postgres().running();
         ClusterView view = seen.view();
         if (server == null
@@ -107,7 +107,7 @@ public final class MemberWal {
         dropped.removeIf(name -> isWorthKeeping(name, server.slots(), view.status()));
         return dropped.isEmpty()
                 ? null
-                : AlarmCode.MEMBER_SLOT_DROPPED.problem(
+                : AlarmCode.MEMBER_SLOT_DROPPED.finding(
                         "WAL is no longer retained for the absent members " + dropped,
                         "when such a member returns, it needs the WAL archive or: tamadactl reinit CLUSTER MEMBER");
     }

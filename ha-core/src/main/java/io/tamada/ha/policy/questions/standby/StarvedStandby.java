@@ -6,7 +6,6 @@ import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Memory;
@@ -21,7 +20,7 @@ public final class StarvedStandby {
 
     /// Returns the alarm for a standby without WAL; null while WAL arrives or has stopped only
     /// briefly.
-    public static @Nullable Problem problem(Observation seen, Memory memory) {
+    public static @Nullable Finding problem(Observation seen, Memory memory) {
         Long since = memory.standby().stream().starvedSinceNanos();
         if (since == null
                 || seen.now() - since < Waits.alarmAfter(seen).toNanos()

@@ -2,10 +2,10 @@ package io.tamada.ha.policy.questions.sync;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.policy.Observation;
@@ -96,7 +96,7 @@ public final class ApplicationNameConflicts {
     }
 
     /// @return null if no name conflict is detected
-    public static @Nullable Problem problem(Observation seen, SenderMemory memory) {
+    public static @Nullable Finding problem(Observation seen, SenderMemory memory) {
         Set<MemberName> names =
                 seen.store() instanceof StoreAnswer.Seen
                                 && seen.settings().replication().isSynchronous()
@@ -104,7 +104,7 @@ public final class ApplicationNameConflicts {
                         : Set.of();
         return names.isEmpty()
                 ? null
-                : AlarmCode.APPLICATION_NAME_IN_USE.problem(
+                : AlarmCode.APPLICATION_NAME_IN_USE.finding(
                         "another client replicates under the application_name of "
                                 + names
                                 + ", or that member does not report that it streams, so it cannot be a synchronous standby",

@@ -1,10 +1,10 @@
 package io.tamada.ha.policy.rules.recovery;
 
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Problem;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
@@ -244,7 +244,7 @@ public final class RewindRules {
     }
 
     private static void alarm(DecisionContext d) {
-        Problem alarm = Problems.of(d.seen, d.memory.rewind);
+        Finding alarm = Problems.of(d.seen, d.memory.rewind);
         if (alarm != null) {
             d.alarm(alarm);
         }
