@@ -2,17 +2,28 @@ package io.tamada.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// The manual has an entry for every alarm and every Prometheus alert, and no others.
 ///
-/// An entry names its alarm codes in a line such as ``Alarm: `storage_fault` ``.
+/// An alarm's entry has the title of its code as its heading. The line below it, with the codes and
+/// their severities, is generated: after a change, rewrite it with `-Dscenarios.rewrite`.
 class RunbookTest {
+
+    private static final Pattern DECLARATION =
+            Pattern.compile(
+                    "(?:=|AlarmCode\\s*\\.)\\s*(note|warning|critical)\\(\\s*\"([a-z_]+)\",\\s*\"([^\"]+)\"\\)");
+
+    private static final Pattern ENTRY = Pattern.compile("(?m)^(#+ (.+)\n\n)(Alarm: .+\n\n)?");
 
     private final String runbook = SourceTree.text(Page.FOLDER.resolve("troubleshooting.md"));
     private final String monitoring = SourceTree.text(Page.FOLDER.resolve("monitoring.md"));
@@ -29,24 +40,40 @@ class RunbookTest {
     }
 
     @Test
-    void everyAlarmHasAnEntry() {
-        Set<String> declared = new TreeSet<>();
-        for (Path file :
-                SourceTree.files(
+    void everyAlarmHasAnEntry() throws IOException {
+        Map<String, Set<String>> codes = codesByTitle();
+        assertThat(find("(?m)^#+ (.+)$", runbook))
+                .as("the headings")
+                .containsOnlyOnceElementsOf(codes.keySet());
+
+        String generated =
+                ENTRY.matcher(runbook)
+                        .replaceAll(entry -> {
+                            Set<String> own = codes.get(entry.group(2));
+                            return own == null
+                                    ? "$1"
+                                    : "$1Alarm: " + String.join(", ", own) + "\n\n";
+                        });
+        if (System.getProperty("scenarios.rewrite") != null) {
+            Files.writeString(Page.FOLDER.resolve("troubleshooting.md"), generated);
+        } else {
+            assertThat(runbook).contains("`storage_fault` (critical)").isEqualTo(generated);
+        }
+    }
+
+    /// Each module declares its own codes, so they are read from the source.
+    private static Map<String, Set<String>> codesByTitle() {
+        return SourceTree.files(
                         SourceTree.TOP,
-                        name -> name.endsWith(".java") && name.contains("/src/main/"))) {
-            declared.addAll(
-                    find(
-                            "(?:=|AlarmCode\\.)\\s*(?:note|warning|critical)\\(\\s*\"([a-z_]+)\"(?:\\)|,\\s*\")",
-                            SourceTree.text(file)));
-        }
-        Set<String> documented = new TreeSet<>();
-        for (String entry : find("(?m)^#+ .+\n\nAlarm: (.+)$", runbook)) {
-            documented.addAll(find("`(\\w+)`", entry));
-        }
-        assertThat(documented)
-                .contains("storage_fault")
-                .containsExactlyInAnyOrderElementsOf(declared);
+                        name -> name.endsWith(".java") && name.contains("/src/main/"))
+                .stream()
+                .flatMap(file -> DECLARATION.matcher(SourceTree.text(file)).results())
+                .collect(
+                        Collectors.groupingBy(
+                                code -> code.group(3),
+                                Collectors.mapping(
+                                        code -> "`%s` (%s)".formatted(code.group(2), code.group(1)),
+                                        Collectors.toCollection(TreeSet::new))));
     }
 
     private static List<String> find(String regex, String text) {
