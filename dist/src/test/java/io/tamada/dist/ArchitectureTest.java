@@ -219,7 +219,7 @@ class ArchitectureTest {
     /// The types without an export that `tamadactl` shares with the agent. They start the process,
     /// read and write its files and log in to PostgreSQL, and know nothing of a cluster.
     private static final String PLUMBING_OF_TAMADACTL =
-            "io\\.tamada\\.(configuration\\.(launch\\.\\w+|ConfigurationReader|GivenSettings|Findings?"
+            "io\\.tamada\\.(configuration\\.(launch\\.\\w+|ConfigurationReader|GivenSettings|Findings|Diagnostic"
                     + "|PlacedDocument|Yaml(Reader|Writer)|PythonText)"
                     + "|dcs\\.(libpq|zone)\\.\\w+|ha\\.limits\\.(Input|Sizes)|ha\\.storage\\.DurableFiles)";
 
