@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Presents the plan of a switchover as a list of checks, and estimates the write downtime.
 final class SwitchoverDryRun {
@@ -31,12 +32,24 @@ final class SwitchoverDryRun {
 
     private SwitchoverDryRun() {}
 
-    /// @throws io.tamada.client.ClientException.InvalidRequest if the plan is a refusal
     static SwitchoverCheck of(HealthFacts facts, FailoverRequest request, Duration dcsLatency) {
         LeaderChangePlan plan = new LeaderChangePlan(facts, request, false);
-        Plan.Ready ready = Refusal.requireReady(plan.plan());
+        return switch (plan.plan()) {
+            case Plan.Refused refused ->
+                    new SwitchoverCheck(
+                            List.of(Verdict.problem("cluster", refused.message(), "")),
+                            null,
+                            Duration.ZERO);
+            case Plan.Ready ready -> of(facts, ready, plan.successor(), dcsLatency);
+        };
+    }
+
+    private static SwitchoverCheck of(
+            HealthFacts facts,
+            Plan.Ready ready,
+            @Nullable MemberName successor,
+            Duration dcsLatency) {
         List<Verdict> found = new ArrayList<>();
-        MemberName successor = plan.successor();
         Candidate chosen = successor == null ? null : new Candidates(facts).describe(successor);
         if (chosen != null) {
             found.add(Verdict.ok(chosen.name(), chosen.summary()));

@@ -66,7 +66,7 @@ public final class LeaderChangeWatch {
         return name == null ? null : view.member(name);
     }
 
-    public static boolean serves(@Nullable MemberStatus member) {
+    private static boolean serves(@Nullable MemberStatus member) {
         return member != null
                 && member.isRunning()
                 && member.knownRole()
