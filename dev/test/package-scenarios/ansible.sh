@@ -206,7 +206,7 @@ done
 is_refused 'Leave out --limit' 'Install, or add a host' '--limit node2'
 interrupt='Write them to /etc/tamada' play 'Install, or add a host'
 interrupt='Start the agent' play 'Install, or add a host'
-succeeds 'Install, or add a host'
+calmly succeeds 'Install, or add a host'
 password=$(setting .postgresql.authentication.superuser.password)
 is_healthy >/dev/null || fail "the playbook has ended before the cluster is healthy"
 refuses_clear_text
@@ -215,11 +215,11 @@ changes_nothing
 start_writer
 step add_backups
 run 1 <<<'tamadactl edit-config --force -s maximum_lag_on_failover=12345'
-step patch_hosts
+calmly step patch_hosts
 step undo_restore
 step restore_with_setbacks
 step restore_later_backup
-step add_host
+calmly step add_host
 nothing_is_disclosed
 step restore_on_new_hosts
 say "All $(wc -l <"$work/promised") rows that were acknowledged and not restored away are there"

@@ -70,3 +70,13 @@ planned() {
     step "$@"
     [ "$gap" -le $((switchover_gap + 3000)) ] || fail "$* stopped writes for $gap ms, and a switchover for $switchover_gap ms"
 }
+
+# calmly COMMAND...: planned work, during which no agent may log an alarm or an error.
+calmly() {
+    local host began=$EPOCHSECONDS
+    "$@"
+    for host in "${members[@]}"; do
+        ! on "$host" journalctl --no-pager -u tamada --since "@$began" | grep -E ' (ALARM|ERROR|CRITICAL): ' ||
+            fail "node$host has logged an alarm or an error during: $*"
+    done
+}

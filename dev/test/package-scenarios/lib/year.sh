@@ -286,11 +286,11 @@ live_through_the_year() {
     planned add_backups
     # PostgreSQL now completes and archives its last WAL segment when it stops.
     measure_switchover
-    planned rotate_secrets
-    planned add_host
-    planned retire_host
-    planned each patch_host
-    planned upgrade_package
+    calmly planned rotate_secrets
+    calmly planned add_host
+    calmly planned retire_host
+    calmly planned each patch_host
+    calmly planned upgrade_package
     step stop_and_start
     step crash_agent
     step lose_primary

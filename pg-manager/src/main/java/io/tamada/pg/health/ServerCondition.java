@@ -25,7 +25,7 @@ enum ServerCondition implements ServerCheck {
     /// With an invalid line in any file, a reload applies nothing or skips that line, and the next
     /// start fails. A parameter that only needs a restart is reported as a pending restart.
     FILES(
-            AlarmCode.critical("configuration_file_invalid", "Configuration file is invalid"),
+            AlarmCode.warning("configuration_file_invalid", "Configuration file is invalid"),
             "correct the file and run tamadactl reload; PostgreSQL would not start with it") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
@@ -80,7 +80,7 @@ enum ServerCondition implements ServerCheck {
     /// One invalid line makes a reload keep all the old rules. A line that was parsed can have a
     /// harmless error, such as `hostssl` without SSL.
     ACCESS_RULES(
-            AlarmCode.critical("access_rules_not_loaded", "Access rules are not loaded"),
+            AlarmCode.warning("access_rules_not_loaded", "Access rules are not loaded"),
             "correct the line and run tamadactl reload; until then the previous rules apply, and with an invalid pg_hba.conf PostgreSQL would not start") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
@@ -256,7 +256,8 @@ enum ServerCondition implements ServerCheck {
 
     /// A failover slot gives its consumer no change until every listed slot has confirmed it.
     DECODING(
-            AlarmCode.critical("logical_decoding_blocked", "Logical decoding is blocked"),
+            AlarmCode.warning("logical_decoding_blocked", "Logical decoding is blocked")
+                    .after(AlarmCode.SHORT_GRACE),
             "start that standby; if the list is your own, correct it, or set synchronous_mode and manage_synchronized_standby_slots so that it follows the synchronous standbys") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dcs.health.ClusterHealth.State;
 import io.tamada.dist.Page;
 import io.tamada.dist.Programs;
+import io.tamada.dist.cluster.fixture.AgentLogs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Procedure;
 import io.tamada.dist.cluster.fixture.Verdicts;
@@ -108,6 +109,8 @@ class BackupsTest {
         for (Member member : cluster.members()) {
             pgBackRest("Scheduled backups", member).runNext("backup", member);
         }
+
+        AgentLogs.assertNoAlarm(cluster);
 
         Path away = Files.move(folder.resolve("repo"), folder.resolve("away"));
         for (int i = 0; i < 3; i++) {

@@ -283,7 +283,13 @@ class OutagesTest {
 
         cluster.awaitPrimaryAmong(List.of(next));
         assertThat(next.query("SELECT x FROM public.t")).isEqualTo("1");
-        awaitExplanation(cluster, "[feed] blocked the last shutdown", "check that they confirm");
+        Eventually.await(
+                "the note",
+                LIMIT,
+                () ->
+                        primary.log()
+                                .contains(
+                                        "Note: the consumers of logical slots [feed] blocked the last shutdown"));
     }
 
     @Test

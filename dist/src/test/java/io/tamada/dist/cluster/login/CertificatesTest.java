@@ -3,6 +3,7 @@ package io.tamada.dist.cluster.login;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.tls.PemTls;
+import io.tamada.dist.cluster.fixture.AgentLogs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Procedure;
 import io.tamada.harness.Account;
@@ -116,6 +117,7 @@ class CertificatesTest {
                 .contains(leader.name());
         trial.ends();
         isWell();
+        AgentLogs.assertNoAlarm(cluster);
     }
 
     /// To an operator, and to a load balancer that trusts whom its machine trusts.

@@ -7,6 +7,7 @@ import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.client.RollingRestartOptions;
 import io.tamada.dist.Programs;
+import io.tamada.dist.cluster.fixture.AgentLogs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Procedure;
 import io.tamada.ha.model.ConfigDocument;
@@ -333,6 +334,8 @@ class ConfigurationMistakesTest {
             writes.awaitMore(3);
             assertThat(writes.connections()).isEqualTo(connections);
             assertThat(serverPids()).isEqualTo(servers);
+
+            AgentLogs.assertNoAlarm(cluster);
 
             // From here on, every login is a new one.
             Member next = cluster.synchronousStandbys().getFirst();

@@ -2,6 +2,7 @@ package io.tamada.dist.cluster.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dist.cluster.fixture.AgentLogs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Procedure;
 import io.tamada.harness.Cluster;
@@ -49,6 +50,7 @@ class OperationsTest {
         aMemberGetsAnotherName();
         postgresGetsAnotherMinorVersion();
         agentsAreReplacedWhilePostgresGoesOn();
+        AgentLogs.assertNoAlarm(cluster);
     }
 
     private Member node(int number) {

@@ -2,6 +2,7 @@ package io.tamada.dist.cluster.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.dist.cluster.fixture.AgentLogs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Procedure;
 import io.tamada.harness.Cluster;
@@ -59,6 +60,8 @@ class StandbyClusterTest {
     @Test
     void theSecondPlaceTakesOverAndGivesBack() throws Exception {
         theSecondFollowsTheFirst();
+        AgentLogs.assertNoAlarm(east);
+        AgentLogs.assertNoAlarm(west);
         theFirstIsLost();
         theFirstIsBackAndFollows();
         bothChangeTheirRoles();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tamada.dcs.tls.PemTls;
+import io.tamada.dist.cluster.fixture.AgentLogs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.testkit.internal.Eventually;
 import java.net.URI;
@@ -61,6 +62,9 @@ class GeneratedClusterTest {
         assertThat(first.control("switchover", "demo", "--force").both())
                 .contains("Successfully switched over");
         awaitHealthy();
+        for (GeneratedHost host : hosts) {
+            AgentLogs.assertNoAlarm(host.log());
+        }
         assertThat(first.tamada("doctor").both())
                 .doesNotContain(": tls: ", ": addresses: ", ": pg_hba: ");
 

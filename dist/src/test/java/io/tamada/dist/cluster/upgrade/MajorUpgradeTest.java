@@ -3,6 +3,7 @@ package io.tamada.dist.cluster.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dist.Programs;
+import io.tamada.dist.cluster.fixture.AgentLogs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Procedure;
 import io.tamada.harness.Account;
@@ -74,6 +75,7 @@ class MajorUpgradeTest {
         stopCluster();
         rollBack();
         awaitAll(version, 1000);
+        AgentLogs.assertNoAlarm(cluster);
     }
 
     private void backUpAndCheck() throws Exception {

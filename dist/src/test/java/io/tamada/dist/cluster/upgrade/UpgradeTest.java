@@ -13,6 +13,7 @@ import io.tamada.client.UpgradeOptions;
 import io.tamada.client.UpgradePlan;
 import io.tamada.client.UpgradeStatus;
 import io.tamada.dist.Programs;
+import io.tamada.dist.cluster.fixture.AgentLogs;
 import io.tamada.dist.cluster.fixture.Backends;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Procedure;
@@ -390,6 +391,7 @@ class UpgradeTest {
         clients.forEach(PooledClient::awaitCommit);
         assertThat(clients).allSatisfy(client -> assertThat(client.errors()).isEmpty());
         poolers.forEach(pooler -> awaitGreetsWith(pooler, 17));
+        AgentLogs.assertNoAlarm(cluster);
     }
 
     /// An upgrade keeps the primary's address. After the rollback, a pool that has survived sets
