@@ -507,6 +507,27 @@ public final class ClusterClient implements AutoCloseable {
         });
     }
 
+    /// Changes the tags that the dynamic configuration has for a member. They override those in its
+    /// file. Waits until the member has applied them, unless it is down. It is refused if commits
+    /// would block, and for a member that runs Patroni or release 0.7.0.
+    ///
+    /// @param tags a null value removes the tag
+    public OperationResult tag(String member, Map<String, ? extends @Nullable Object> tags) {
+        return perform(prepared -> prepared.tag(member, tags));
+    }
+
+    /// Takes a member out of elections, synchronous replication and read balancing, after a
+    /// switchover if it leads. Waits until that is in effect, and is refused like [#tag].
+    public OperationResult drain(String member) {
+        return perform(prepared -> prepared.drain(member));
+    }
+
+    /// Waits until a drained member streams, and takes it back with the tags that it had. After the
+    /// timeout it stays drained.
+    public OperationResult undrain(String member, Duration timeout) {
+        return perform(prepared -> prepared.undrain(member, timeout));
+    }
+
     /// Removes a member whose agent and PostgreSQL have been stopped: its key, its voter in an
     /// embedded DCS and its replication slots. It may need a new clone if it returns.
     ///

@@ -7,7 +7,9 @@ import io.tamada.client.internal.GroupView;
 import io.tamada.client.internal.LeaderChange;
 import io.tamada.client.internal.MemberOperations;
 import io.tamada.client.internal.MemberRemoval;
+import io.tamada.client.internal.MemberTagging;
 import io.tamada.client.internal.PauseSwitch;
+import io.tamada.client.internal.Refusal;
 import io.tamada.client.internal.Reinitialization;
 import io.tamada.client.internal.Results;
 import io.tamada.client.internal.RollingRestart;
@@ -15,11 +17,15 @@ import io.tamada.client.internal.StoreServerRemoval;
 import io.tamada.client.internal.config.ConfigEdit;
 import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.dcs.config.ConfigPlan;
+import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.dcs.health.internal.RestartOrder;
 import io.tamada.dcs.plan.internal.ClusterPlans;
 import io.tamada.dcs.plan.internal.LeaderChangePlan;
 import io.tamada.dcs.plan.internal.MemberPlans;
 import io.tamada.dcs.plan.internal.Plan;
+import io.tamada.dcs.plan.internal.TagChange;
+import io.tamada.dcs.plan.internal.TagPlan;
+import io.tamada.dcs.plan.internal.TagRequest;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ConfigDocument;
@@ -28,11 +34,13 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Prepares operations, for a program that shows what will happen and asks before it does.
 ///
@@ -358,6 +366,69 @@ public final class Operations {
         return new Operation<>(access, upgrade.checkFinish(), upgrade::finish).repeatable(true);
     }
 
+    /// Prepares a change of a member's tags. The plan has the steps, in sentences.
+    ///
+    /// @param tags a null value removes the tag
+    public Operation<List<String>> tag(
+            String member, Map<String, ? extends @Nullable Object> tags) {
+        return changeTags(TagRequest.tag(member, tags), TagChange.TIMEOUT);
+    }
+
+    /// Prepares a drain. The plan has the steps, and the consequences say what the cluster can
+    /// survive meanwhile.
+    public Operation<List<String>> drain(String member) {
+        return changeTags(TagRequest.drain(member), TagChange.TIMEOUT);
+    }
+
+    /// Prepares the end of a drain. The plan has the steps.
+    ///
+    /// @param timeout how long to wait for the member
+    public Operation<List<String>> undrain(String member, Duration timeout) {
+        return changeTags(TagRequest.undrain(member), timeout);
+    }
+
+    private Operation<List<String>> changeTags(TagRequest request, Duration timeout) {
+        ClusterAccess access = calls.get();
+        Supplier<HealthFacts> now = () -> access.survey(access.dcs().read(), _ -> true);
+        HealthFacts facts = now.get();
+        if (TagPlan.isDone(request, facts)) {
+            return Operation.already(access, List.of(), request.result());
+        }
+        Plan.Ready plan = Refusal.requireReady(TagPlan.of(request, facts, access.dcs().voters()));
+        return new Operation<>(access, plan.steps(), () -> tagging(access).run(request, timeout))
+                .planned(plan, () -> TagPlan.of(request, now.get(), access.dcs().voters()))
+                .repeatable(true);
+    }
+
+    private static MemberTagging tagging(ClusterAccess access) {
+        return new MemberTagging(
+                access,
+                facts ->
+                        new Operations(() -> access, false)
+                                .switchover(
+                                        new ClusterSnapshot(
+                                                new GroupView(
+                                                        access.dcs().group(),
+                                                        facts.view(),
+                                                        facts.settings(),
+                                                        true)),
+                                        SwitchoverRequest.toBest())
+                                .completed());
+    }
+
+    /// Removes the tags of a member that has been removed, unless the leader has done so.
+    private static OperationResult forgetTags(
+            ClusterAccess access, String member, OperationResult removal) {
+        TagRequest forget =
+                removal.isSuccess()
+                        ? TagRequest.forget(member, access.dcs().read().settings().document())
+                        : null;
+        if (forget == null) {
+            return removal;
+        }
+        return Results.worse(tagging(access).run(forget, TagChange.TIMEOUT), removal);
+    }
+
     /// Prepares the removal of a member that has been stopped.
     public Operation<ClusterSnapshot> removeMember(String member) {
         ClusterAccess access = calls.get();
@@ -365,10 +436,11 @@ public final class Operations {
         GroupView view = access.dcs().read();
         ClusterSnapshot seen = new ClusterSnapshot(view);
         String gone = removal.validate(view);
-        return gone != null
-                ? Operation.already(access, seen, gone)
-                : new Operation<>(access, seen, () -> removal.run(view.settings()))
-                        .repeatable(true);
+        Operation<ClusterSnapshot> operation =
+                gone != null
+                        ? Operation.already(access, seen, gone)
+                        : new Operation<>(access, seen, () -> removal.run(view.settings()));
+        return operation.then(result -> forgetTags(access, member, result)).repeatable(true);
     }
 
     /// Prepares the removal of a failed voter from an embedded DCS. The plan has all voters.

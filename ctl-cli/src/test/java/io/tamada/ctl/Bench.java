@@ -99,6 +99,21 @@ public final class Bench implements AutoCloseable {
         }
     }
 
+    /// Deletes a key of the cluster `batman`.
+    void delete(String key) {
+        try {
+            WriteResult _ =
+                    store("/service/batman")
+                            .connect(shelf.waiter(), StoreNetwork.PERFECT)
+                            .remove(
+                                    key,
+                                    Precondition.whatever(),
+                                    Deadline.after(shelf.time(), Duration.ofSeconds(1)));
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     /// The value of a key of the cluster `batman`; empty when it is not there.
     String valueOf(String key) {
         return store("/service/batman").entries().stream()

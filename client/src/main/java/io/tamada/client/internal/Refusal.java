@@ -75,7 +75,7 @@ public final class Refusal {
         };
     }
 
-    private static OperationResult of(ErrorCode code, String message) {
+    static OperationResult of(ErrorCode code, String message) {
         return switch (code) {
             case RESULT_UNKNOWN -> Results.unknown(Reason.TIMED_OUT, Changed.MAYBE, message);
             case FAILED -> Results.failed(Reason.FAILED, Changed.MAYBE, message);

@@ -26,6 +26,7 @@ public final class Commands {
         add("configure", ConfigureCommand.class, ConfigureCommand::new);
         add("demote-cluster", DemoteClusterCommand.class, DemoteClusterCommand::new);
         add("doctor", DoctorCommand.class, DoctorCommand::new);
+        add("drain", DrainCommand.class, DrainCommand::new);
         add("dsn", DsnCommand.class, DsnCommand::new);
         add("edit-config", EditConfigCommand.class, EditConfigCommand::new);
         add("failover", FailoverCommand.class, FailoverCommand::new);
@@ -45,7 +46,9 @@ public final class Commands {
         add("show-config", ShowConfigCommand.class, ShowConfigCommand::new);
         add("store-servers", StoreServersCommand.class, StoreServersCommand::new);
         add("switchover", SwitchoverCommand.class, SwitchoverCommand::new);
+        add("tag", TagCommand.class, TagCommand::new);
         add("topology", TopologyCommand.class, TopologyCommand::new);
+        add("undrain", UndrainCommand.class, UndrainCommand::new);
         add("upgrade", UpgradeCommand.class, UpgradeCommand::new);
         add("version", VersionCommand.class, VersionCommand::new);
         add("watch", WatchCommand.class, WatchCommand::new);

@@ -75,7 +75,14 @@ public record MemberTable(
             }
             ClusterHealth verdict = health.get(view);
             if (verdict != null && site == null) {
-                verdict.missing().forEach(name -> rows.add(missingRow(view, name, columns.size())));
+                verdict.missing()
+                        .forEach(name ->
+                                rows.add(
+                                        missingRow(
+                                                view,
+                                                name,
+                                                isAway(verdict, name) ? "drained" : "missing",
+                                                columns.size())));
             }
         }
         Table full = new Table(columns, rows);
@@ -127,7 +134,9 @@ public record MemberTable(
                 placed.shownName(),
                 host,
                 title(view.role(m)),
-                isUnanswering(view, m) ? "unknown" : view.state(m),
+                isAway(health.get(view), m.name().value())
+                        ? "drained"
+                        : isUnanswering(view, m) ? "unknown" : view.state(m),
                 m.timeline() == null ? "" : m.timeline().value(),
                 at.received,
                 at.receiveLag,
@@ -139,7 +148,15 @@ public record MemberTable(
                 flowTags && !tags.equals("") ? YamlText.flow(tags) : tags);
     }
 
-    private List<Object> missingRow(ClusterSnapshot view, String name, int columns) {
+    private static boolean isAway(@Nullable ClusterHealth verdict, String member) {
+        return verdict != null
+                && verdict.reasons().stream()
+                        .anyMatch(r ->
+                                member.equals(r.member())
+                                        && r.alarm().code().equals("member_away"));
+    }
+
+    private List<Object> missingRow(ClusterSnapshot view, String name, String state, int columns) {
         List<Object> row =
                 new ArrayList<>(
                         List.of(
@@ -149,7 +166,7 @@ public record MemberTable(
                                 name,
                                 "",
                                 "",
-                                "missing"));
+                                state));
         row.addAll(Collections.nCopies(columns - row.size(), ""));
         return row;
     }

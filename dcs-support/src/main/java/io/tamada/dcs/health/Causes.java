@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds the reason that another one follows from. It reads only codes and member names.
 final class Causes {
     private static final List<AlarmCode> LOST =
-            List.of(HealthReasons.MISSING, HealthReasons.UNREACHABLE);
+            List.of(HealthReasons.MISSING, HealthReasons.UNREACHABLE, HealthReasons.AWAY);
 
     /// What keeps a member from its job. Each explains the symptoms after it.
     private static final List<AlarmCode> OF_MEMBER =
@@ -77,7 +77,12 @@ final class Causes {
             List.of(HealthReasons.FEW_SYNC_STANDBYS, HealthReasons.NO_FAILOVER);
 
     private static final List<AlarmCode> OF_ANY_MEMBER =
-            Stream.of(OF_DCS, OF_ROUTES, LOST, OF_MEMBER, List.of(HealthReasons.VOTER_LOST))
+            Stream.of(
+                            OF_DCS,
+                            OF_ROUTES,
+                            LOST,
+                            OF_MEMBER,
+                            List.of(HealthReasons.VOTER_LOST, HealthReasons.DRAINED))
                     .flatMap(List::stream)
                     .toList();
 

@@ -109,6 +109,37 @@ class ClusterHealthTest {
     }
 
     @Test
+    void aDrainedMemberThatIsAwayIsANoteThatExplainsItsVoter() {
+        config.put("member_tags", Map.of("c", Map.of("drained", true)));
+        expect(State.DEGRADED, "c member_drained");
+
+        reports.remove(C);
+        voters =
+                new StoreServers.Listing.Seen(
+                        List.of(
+                                new StoreServers.Server("a:1", true, true),
+                                new StoreServers.Server("b:1", false, true),
+                                new StoreServers.Server("c:1", false, false)));
+        ClusterHealth away =
+                expect(
+                        State.DEGRADED,
+                        "c member_away",
+                        "cluster dcs_voter_lost",
+                        "cluster no_failover_candidate");
+        assertThat(away.reasons()).allMatch(ClusterHealth.Reason::isNote);
+    }
+
+    @Test
+    void aDrainExcusesNoOtherLoss() {
+        config.put("member_tags", Map.of("c", Map.of("drained", true)));
+        reports.remove(B);
+        assertThat(ClusterHealth.of(facts(), voters).reasons())
+                .filteredOn(reason -> !reason.isNote())
+                .extracting(reason -> reason.alarm().code())
+                .contains("member_unreachable");
+    }
+
+    @Test
     void asynchronousReplicationIsHealthyButMayLoseCommits() {
         ClusterHealth health = expect(State.HEALTHY);
         assertThat(health.summary()).isEqualTo("healthy, 3 of 3 members healthy");

@@ -126,7 +126,7 @@ final class HealthSurvey {
         return result;
     }
 
-    private StoreServers.@Nullable Listing voters() {
+    StoreServers.@Nullable Listing voters() {
         StoreServers servers = node.store().servers().orElse(null);
         try {
             return servers == null ? null : servers.list(Deadline.after(node.time(), PEER_TIMEOUT));

@@ -1,5 +1,7 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
 import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.dcs.plan.Candidate;
@@ -11,8 +13,11 @@ import io.tamada.dcs.plan.internal.LeaderChangePlan;
 import io.tamada.dcs.plan.internal.MemberPlans;
 import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.dcs.plan.internal.RemovalPlan;
+import io.tamada.dcs.plan.internal.TagPlan;
+import io.tamada.dcs.plan.internal.TagRequest;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
+import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
@@ -46,7 +51,10 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
         RESTART,
         CANCEL_RESTART,
         REINITIALIZE,
-        REMOVE_MEMBER;
+        REMOVE_MEMBER,
+        TAG,
+        DRAIN,
+        UNDRAIN;
 
         boolean changesLeader() {
             return this == SWITCHOVER || this == FAILOVER;
@@ -63,8 +71,14 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
                     .collect(Collectors.joining(", "));
 
     /// @param name the member or the candidate; null for none
+    /// @param voters those of an embedded DCS, for a drain; otherwise null
     private record Query(
-            Action action, @Nullable MemberName name, boolean scheduled, HealthFacts facts) {
+            Action action,
+            @Nullable MemberName name,
+            boolean scheduled,
+            Map<String, @Nullable Object> tags,
+            HealthFacts facts,
+            StoreServers.@Nullable Listing voters) {
 
         boolean needsCandidate() {
             return action == Action.FAILOVER
@@ -87,6 +101,9 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
                 case CANCEL_RESTART -> MemberPlans.cancelRestart(facts, member);
                 case REINITIALIZE -> MemberPlans.reinitialize(facts, List.of(member));
                 case REMOVE_MEMBER -> RemovalPlan.ofSlots(facts, MemberName.of(member));
+                case TAG -> TagPlan.of(TagRequest.tag(member, tags), facts, voters);
+                case DRAIN -> TagPlan.of(TagRequest.drain(member), facts, voters);
+                case UNDRAIN -> TagPlan.of(TagRequest.undrain(member), facts, voters);
             };
         }
 
@@ -113,7 +130,10 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
         return Operation.of(
                         "Asks all members, and returns what an action would do and cost. Changes nothing. To run only what was confirmed, add the same parameters and the plan's `basis` to the query of the command. If the plan has a new effect or is no longer possible, the command then responds with 409.")
                 .query("action", "One of " + ACTIONS + ".")
-                .query("member", "The member to restart, reinitialize or remove.")
+                .query(
+                        "member",
+                        "The member to restart, reinitialize, remove, tag, drain or undrain.")
+                .query("tags", "For `tag`: the body of the command, a JSON object.")
                 .query("candidate", "The member to promote. Default: the best one.")
                 .query("scheduled", "If `true`, plans a switchover or restart for later.")
                 .answers(
@@ -157,6 +177,12 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
         if (name.equals(MemberName.RESERVED) || (name.isBlank() && action.needsMember())) {
             return Response.text(400, key + " must be the name of a member");
         }
+        Map<String, @Nullable Object> tags;
+        try {
+            tags = Json.parseObject(Objects.requireNonNullElse(request.parameter("tags"), "{}"));
+        } catch (JsonException _) {
+            return Response.text(400, "tags must be a JSON object");
+        }
         HaStatus status = node.clusterStatus(VIEW_WAIT);
         ClusterView view = status.view();
         if (view == null) {
@@ -167,7 +193,9 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
                         action,
                         name.isBlank() ? null : MemberName.of(name),
                         request.isAsked("scheduled"),
-                        survey.fresh(view, status.settings(), _ -> true));
+                        tags,
+                        survey.fresh(view, status.settings(), _ -> true),
+                        action == Action.DRAIN ? survey.voters() : null);
         return present.apply(query, query.plan());
     }
 

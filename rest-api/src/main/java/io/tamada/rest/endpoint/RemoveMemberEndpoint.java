@@ -3,6 +3,7 @@ package io.tamada.rest.endpoint;
 import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.dcs.plan.internal.RemovalPlan;
+import io.tamada.dcs.plan.internal.TagRequest;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.OperatorRequest;
@@ -16,7 +17,11 @@ import java.util.function.Predicate;
 
 /// Removes a missing member: the leader stops keeping its slots, and all members then drop them.
 record RemoveMemberEndpoint(
-        HaNode node, StoreCommands store, OperatorEndpoint operator, HealthSurvey survey) {
+        HaNode node,
+        StoreCommands store,
+        OperatorEndpoint operator,
+        HealthSurvey survey,
+        TagsEndpoint tags) {
 
     static final String PATH = "remove-member";
 
@@ -76,13 +81,21 @@ record RemoveMemberEndpoint(
         }
         store.awaitSeen(removed, timeout);
         ClusterView after = node.status().view();
-        return after != null && removed.test(after)
+        if (after == null || !removed.test(after)) {
+            return Response.error(
+                    503,
+                    ErrorCode.RESULT_UNKNOWN,
+                    "The DCS does not show the removal of "
+                            + name
+                            + " yet; check with tamadactl list");
+        }
+        TagRequest forget = TagRequest.forget(name.value(), node.status().settings().document());
+        return forget == null || tags.run(forget).status() == 200
                 ? done
                 : Response.error(
                         503,
-                        ErrorCode.RESULT_UNKNOWN,
-                        "The DCS does not show the removal of "
-                                + name
-                                + " yet; check with tamadactl list");
+                        ErrorCode.FAILED,
+                        name
+                                + " was removed, but its member_tags are still in the dynamic configuration");
     }
 }

@@ -101,9 +101,13 @@ public final class Routes implements AutoCloseable {
                 "/config-previous",
                 ConfigReviewEndpoint.previousOperation(),
                 new Turns(1, review::previous));
-        leadership(new SwitchoverEndpoint(node, store, reads.survey()));
+        SwitchoverEndpoint switchover = new SwitchoverEndpoint(node, store, reads.survey());
+        leadership(switchover);
+        TagsEndpoint tags = new TagsEndpoint(node, store, reads.survey(), switchover);
+        tags(tags);
         member(operator, program);
-        Endpoint removal = new RemoveMemberEndpoint(node, store, operator, reads.survey())::post;
+        Endpoint removal =
+                new RemoveMemberEndpoint(node, store, operator, reads.survey(), tags)::post;
         change("POST", "/" + RemoveMemberEndpoint.PATH, RemoveMemberEndpoint.operation(), removal);
         upgrade(new UpgradeEndpoint(program));
         peers(new FailsafeEndpoint(node), program);
@@ -481,6 +485,27 @@ public final class Routes implements AutoCloseable {
                                 }
                             });
         }
+    }
+
+    private void tags(TagsEndpoint tags) {
+        change(
+                "PATCH",
+                "/members/{name}/tags",
+                TagsEndpoint.operation(
+                                "Changes the tags that the dynamic configuration has for the named member, and waits until it has applied them.")
+                        .body("The tags to change. A null value removes the tag."),
+                tags::tag);
+        change(
+                "POST",
+                "/members/{name}/drain",
+                TagsEndpoint.operation(
+                        "Takes the named member out of elections, synchronous replication and read balancing, after a switchover if it leads."),
+                tags::drain);
+        change(
+                "POST",
+                "/members/{name}/undrain",
+                TagsEndpoint.operation("Takes the named member back once it streams again."),
+                tags::undrain);
     }
 
     /// Adds the routes that forward requests to other members.

@@ -67,7 +67,7 @@ record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey)
         };
     }
 
-    private Response run(FailoverRequest request, ClusterView view, boolean async)
+    Response run(FailoverRequest request, ClusterView view, boolean async)
             throws InterruptedException {
         Versioned<ConfigDocument> config = view.config();
         ClusterSettings settings =

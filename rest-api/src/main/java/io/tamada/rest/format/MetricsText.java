@@ -12,6 +12,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Metric;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.internal.MemberTags;
 import io.tamada.rest.internal.ProductVersion;
 import java.time.Duration;
 import java.time.Instant;
@@ -258,6 +259,7 @@ public final class MetricsText {
                 "Number of journal entries; consecutive HA cycles with the same result are one entry.",
                 journalEntries);
         walGaps();
+        drained();
         head(
                 "tamada_decisions_total",
                 "Number of decisions since startup, by rule.",
@@ -298,10 +300,11 @@ public final class MetricsText {
         String name = "tamada_cluster_reason";
         head(
                 name,
-                "1 for each kind of reason why the cluster is not healthy, by code.",
+                "1 for each kind of reason why the cluster is not healthy, by code; without the notes.",
                 "",
                 "gauge");
         health.reasons().stream()
+                .filter(reason -> !reason.isNote())
                 .map(reason -> reason.alarm().code())
                 .distinct()
                 .forEach(code -> sample(name, "1", "code", code));
@@ -329,6 +332,16 @@ public final class MetricsText {
     }
 
     /// Omitted while the DCS is unreachable, because the published positions are stale.
+    private void drained() {
+        head(
+                "tamada_member_drained",
+                "1 for each member that is drained, also while it is away.",
+                "",
+                "gauge");
+        MemberTags.drained(status.settings().document())
+                .forEach(name -> sample("tamada_member_drained", "1", "member", name.value()));
+    }
+
     private void walGaps() {
         ClusterView view = status.view();
         if (view == null || !status.isViewFreshAt(now)) {

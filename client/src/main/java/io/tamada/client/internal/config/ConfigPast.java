@@ -43,7 +43,7 @@ public record ConfigPast(ClusterAccess access) {
 
     /// Has every member record the present configuration. Changes in quick succession would
     /// otherwise be seen as one.
-    void mark() {
+    public void mark() {
         var _ = histories();
     }
 

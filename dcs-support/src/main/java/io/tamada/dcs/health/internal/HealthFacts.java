@@ -14,6 +14,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.SlotDefinition;
+import io.tamada.ha.model.internal.MemberTags;
 import io.tamada.ha.model.internal.SlotNames;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -246,8 +247,8 @@ public record HealthFacts(
                 .toList();
     }
 
-    /// Returns the members that have left the DCS and still have slots. The DCS has only the names
-    /// of the slots, which stand in for the names that no member remembers.
+    /// Returns the members that have left the DCS, and still have slots or are drained. The DCS has
+    /// only the names of the slots, which stand in for the names that no member remembers.
     public List<String> missing() {
         Map<String, String> bySlot = new TreeMap<>();
         view.status().retainSlots().forEach(slot -> bySlot.put(slot, slot));
@@ -255,6 +256,8 @@ public record HealthFacts(
                 reports.values().stream().flatMap(MemberReport::absentMembers);
         remembered
                 .filter(name -> hasSlot(view, settings, name))
+                .forEach(name -> bySlot.put(SlotNames.of(name), name.value()));
+        MemberTags.drained(settings.document())
                 .forEach(name -> bySlot.put(SlotNames.of(name), name.value()));
         view.members().keySet().forEach(name -> bySlot.remove(SlotNames.of(name)));
         return List.copyOf(bySlot.values());

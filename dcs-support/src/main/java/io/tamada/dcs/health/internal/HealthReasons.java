@@ -32,6 +32,11 @@ public final class HealthReasons {
     public static final AlarmCode MISSING =
             AlarmCode.warning("member_missing", "Member is missing, unreachable or down");
 
+    public static final AlarmCode DRAINED = AlarmCode.note("member_drained", "Member is drained");
+
+    /// The agent of a drained member is stopped, and with it its voter of an embedded DCS.
+    public static final AlarmCode AWAY = AlarmCode.note("member_away", "Member is drained");
+
     public static final AlarmCode DOWN =
             AlarmCode.critical("member_down", "Member is missing, unreachable or down");
     public static final AlarmCode NOT_REPLICATING =

@@ -8,6 +8,7 @@ import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.internal.MemberTags;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import java.util.ArrayList;
@@ -23,7 +24,9 @@ final class MembersCheck implements ClusterCheck {
         for (MemberStatus member : facts.members()) {
             MemberName name = member.name();
             MemberReport report = facts.report(name);
-            if (report.problem() != null) {
+            if (isDrained(facts, name.value()) && !facts.isDistrusted(name)) {
+                found.add(drained(cluster, name.value(), report.problem() != null));
+            } else if (report.problem() != null) {
                 found.add(unanswered(cluster, member).about(name.value()));
             } else if (!HealthFacts.isRunning(report)
                     // The standby that an upgrade holds back is stopped on purpose.
@@ -38,6 +41,10 @@ final class MembersCheck implements ClusterCheck {
             }
         }
         for (String name : facts.missing()) {
+            if (isDrained(facts, name)) {
+                found.add(drained(cluster, name, true));
+                continue;
+            }
             found.add(
                     noteIf(
                             cluster.activity() != null,
@@ -53,6 +60,22 @@ final class MembersCheck implements ClusterCheck {
                     .forEach(voter -> found.add(noteIf(cluster.isSettling(), lost(facts, voter))));
         }
         return found;
+    }
+
+    /// A drained member can hold the leader key after a manual failover, and is needed then.
+    private static boolean isDrained(HealthFacts facts, String member) {
+        return MemberTags.drained(facts.settings().document()).stream()
+                .anyMatch(name ->
+                        name.value().equals(member) && !facts.view().leader().isHeldBy(name));
+    }
+
+    private static Finding drained(ClusterFacts cluster, String member, boolean away) {
+        return (away ? HealthReasons.AWAY : HealthReasons.DRAINED)
+                .finding(
+                        away ? "is drained and away" : "is drained",
+                        "when the work on its host is done, run "
+                                + cluster.command("undrain", member))
+                .about(member);
     }
 
     private static Finding unanswered(ClusterFacts cluster, MemberStatus member) {

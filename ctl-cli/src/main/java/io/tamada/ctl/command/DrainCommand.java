@@ -1,0 +1,35 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.Operations;
+import io.tamada.client.Outcome;
+import io.tamada.ctl.Ctl;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "drain",
+        description = {
+            "Takes a member out of elections, synchronous replication and read balancing, before work on its host.",
+            "Switches over first if the member leads, and returns when all this is in effect. Refuses if commits would block."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tamadactl drain batman pg1"})
+final class DrainCommand extends TagsCommand {
+
+    @Parameters(
+            paramLabel = "[CLUSTER] MEMBER",
+            arity = "1..2",
+            hideParamSyntax = true,
+            description = MEMBER)
+    private List<String> names = List.of();
+
+    DrainCommand(Ctl ctl) {
+        super(ctl);
+    }
+
+    @Override
+    protected Outcome act() {
+        return run(names, Operations::drain);
+    }
+}

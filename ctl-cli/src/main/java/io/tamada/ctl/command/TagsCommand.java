@@ -1,0 +1,51 @@
+package io.tamada.ctl.command;
+
+import io.tamada.client.Operation;
+import io.tamada.client.Operations;
+import io.tamada.client.Outcome;
+import io.tamada.ctl.Ctl;
+import io.tamada.ctl.CtlError;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// What `tag`, `drain` and `undrain` share: they show their plan, ask, and run it.
+abstract class TagsCommand extends CtlCommand {
+
+    static final String MEMBER = "The cluster defaults to the configured scope.";
+
+    @Option(names = "--group", paramLabel = "N", description = "Citus group.")
+    private @Nullable Integer group;
+
+    @Option(names = "--dry-run", description = "Print the plan and change nothing.")
+    private boolean dryRun;
+
+    @Option(names = "--force", description = "Do not ask for confirmation.")
+    private boolean force;
+
+    TagsCommand(Ctl ctl) {
+        super(ctl);
+    }
+
+    /// @param names the member, after the cluster if that is given
+    /// @param prepare takes the member's name
+    final Outcome run(
+            List<String> names, BiFunction<Operations, String, Operation<List<String>>> prepare) {
+        String cluster = ctl.clusterName(names.size() > 1 ? names.getFirst() : null);
+        Operation<List<String>> operation =
+                prepare.apply(ctl.openGroup(cluster, group).prepare(), names.getLast());
+        if (operation.isAlreadyDone()) {
+            return report(operation.run());
+        }
+        operation.plan().forEach(console()::line);
+        operation.consequences().forEach(each -> console().line(each.message()));
+        if (dryRun) {
+            return Outcome.DONE;
+        }
+        if (!force && !ctl.dialogue().confirm("Go on?")) {
+            throw new CtlError.Aborted();
+        }
+        return report(required((force ? operation.force() : operation).run()));
+    }
+}

@@ -1,0 +1,179 @@
+package io.tamada.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.client.Changed;
+import io.tamada.client.ClusterClient;
+import io.tamada.client.Operation;
+import io.tamada.client.OperationResult;
+import io.tamada.client.Reason;
+import io.tamada.dcs.Json;
+import io.tamada.ha.model.ConfigDocument;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// `tag`, `drain` and `undrain`, on the leader pg0 with the standbys pg1 and pg2.
+class TagCommandsTest {
+    private static final String STRICT =
+            "{\"synchronous_mode\":true,\"synchronous_mode_strict\":true}";
+
+    @TempDir private Path home;
+    private Bench bench;
+    private ClusterClient client;
+
+    @BeforeEach
+    void begin() {
+        bench = new Bench(home).pair();
+        bench.key("members/pg2", bench.valueOf("members/pg1").replace("15431", "15432"))
+                .reporting();
+        bench.key("status", "{\"optime\":50331744,\"retain_slots\":[\"pg0\",\"pg1\",\"pg2\"]}");
+        membersApplyTheirTags();
+        bench.whileWaiting(100, this::membersApplyTheirTags);
+        client = bench.client();
+    }
+
+    @AfterEach
+    void end() {
+        client.close();
+        bench.close();
+    }
+
+    private ConfigDocument json(String key) {
+        return ConfigDocument.of(Json.parseObject(bench.valueOf(key)));
+    }
+
+    private Map<String, ?> stored(String member) {
+        return json("config").section("member_tags", member).root();
+    }
+
+    private void membersApplyTheirTags() {
+        for (String member : List.of("pg0", "pg1", "pg2")) {
+            String key = "members/" + member;
+            if (!bench.valueOf(key).isEmpty()) {
+                bench.key(key, Json.compact(json(key).with("member_tags", stored(member)).root()));
+            }
+        }
+    }
+
+    private void goesDown(String member) {
+        bench.delete("members/" + member);
+        bench.api(member).close();
+    }
+
+    @Test
+    void aTagIsStoredWithItsTypeAndAppliedBeforeTheCommandReturns() {
+        assertThat(
+                        bench.run(
+                                        "tag batman pg1 noloadbalance=on failover_priority=3 rack=07 --force")
+                                .code())
+                .isZero();
+        assertThat(json("members/pg1").section("member_tags").root())
+                .isEqualTo(Map.of("noloadbalance", true, "failover_priority", 3L, "rack", "07"));
+
+        assertThat(bench.run("tag pg1 --unset rack --unset failover_priority", "y").code())
+                .isZero();
+        assertThat(stored("pg1")).isEqualTo(Map.of("noloadbalance", true));
+        assertThat(client.tag("pg1", Map.of("noloadbalance", true)).reason())
+                .isEqualTo(Reason.ALREADY_DONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    tag pg1 nosync=perhaps   | expected true or false
+                    tag pg1 drained=true     | Use drain
+                    tag pg1 =1               | must not be empty
+                    tag pg1 a=1 --unset a    | given twice
+                    tag batman pg1 nosync    | TAG=VALUE
+                    tag pg7 nosync=true      | pg7 is not a member
+                    drain pg7                | pg7 is not a member
+                    undrain pg7              | pg7 is not a member
+                    """)
+    void badInputChangesNothing(String command, String error) {
+        Bench.Ran ran = bench.run(command + " --force");
+        assertThat(ran.code()).isEqualTo(1);
+        assertThat(ran.err()).contains(error);
+        assertThat(bench.valueOf("config")).doesNotContain("member_tags");
+    }
+
+    @Test
+    void aMemberThatCannotObeyIsRefused() {
+        bench.key(
+                "members/pg1", Json.compact(json("members/pg1").with("member_tags", null).root()));
+        assertThat(client.drain("pg1").reason()).isEqualTo(Reason.UNSUPPORTED);
+        assertThat(client.tag("pg1", Map.of("nosync", true)).message()).contains("Patroni");
+        assertThat(stored("pg1")).isEmpty();
+    }
+
+    @Test
+    void aMemberThatIsDownCanBeDrainedAndStaysSoUntilItIsBack() {
+        goesDown("pg1");
+        assertThat(bench.run("drain pg1 --force").out()).contains("pg1 is down", "pg1 is drained");
+
+        OperationResult result = client.undrain("pg1", Duration.ofSeconds(1));
+        assertThat(result.message()).contains("pg1 streams again");
+        assertThat(result.changed()).isEqualTo(Changed.NO);
+        assertThat(stored("pg1")).containsKey("drained");
+    }
+
+    @Test
+    void undrainLeavesTheTagsThatTheOperatorHasSet() {
+        assertThat(client.tag("pg1", Map.of("nosync", true)).isSuccess()).isTrue();
+        assertThat(client.drain("pg1").isSuccess()).isTrue();
+        assertThat(bench.run("undrain pg1 --force").code()).isZero();
+        assertThat(stored("pg1")).isEqualTo(Map.of("nosync", true));
+    }
+
+    @Test
+    void aDrainIsNotDoneWhileTheMemberIsSynchronous() {
+        bench.key("config", STRICT).key("sync", "{\"leader\":\"pg0\",\"sync_standby\":\"pg1\"}");
+        bench.whileWaiting(
+                100,
+                () -> {
+                    // The leader acts on the tags that the member has published.
+                    if (json("members/pg1").at("member_tags", "drained") != null) {
+                        bench.key("sync", "{\"leader\":\"pg0\",\"sync_standby\":\"pg2\"}");
+                    }
+                    membersApplyTheirTags();
+                });
+
+        assertThat(client.drain("pg1").isSuccess()).isTrue();
+        assertThat(json("sync").at("sync_standby")).isEqualTo("pg2");
+    }
+
+    @Test
+    void ofTwoPlannedDrainsTheOneThatWouldBlockCommitsIsRefused() {
+        bench.key("config", STRICT);
+        Operation<?> second = client.prepare().drain("pg2");
+        assertThat(bench.run("drain pg1 --force").out())
+                .contains("commits block if one more member is lost");
+
+        assertThat(second.run().isSuccess()).isFalse();
+        assertThat(client.drain("pg2").message()).contains("Commits would block");
+        assertThat(client.drain("pg0").message()).contains("Commits would block");
+        assertThat(client.tag("pg2", Map.of("nosync", true)).message())
+                .contains("Commits would block");
+        assertThat(json("config").section("member_tags").root()).containsOnlyKeys("pg1");
+    }
+
+    @Test
+    void aDryRunOnTheLeaderShowsTheSwitchover() {
+        goesDown("pg2");
+        assertThat(bench.run("drain pg0 --dry-run").out())
+                .contains("Switch over from pg0", "no member can take over");
+        assertThat(stored("pg0")).isEmpty();
+
+        goesDown("pg1");
+        assertThat(client.drain("pg0").reason()).isEqualTo(Reason.NO_CANDIDATE);
+    }
+}
