@@ -1,5 +1,5 @@
 ---
-# Upgrades the packages of one host after another and reboots it, the leader's host last.
+# Drains one member after another, upgrades the packages of its host and reboots it, the leader's host last.
 #   ansible-playbook -i inventory.yml patch.yml
 - name: Find the leader
   hosts: tamada

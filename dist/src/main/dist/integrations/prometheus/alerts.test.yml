@@ -176,3 +176,34 @@ tests:
               summary: a of demo has the alarm overloaded
               description: 'Run `tamadactl list demo` for the remedy, and look up the code in Troubleshooting.'
               runbook_url: file:///opt/tamada/docs/monitoring.md#memberneedshelp
+  - name: the newest backup of any member counts
+    interval: 5m
+    input_series:
+      - {series: 'tamada_last_backup_timestamp_seconds{scope="demo", instance="a:9100"}', values: '0x900'}
+      - {series: 'tamada_last_backup_timestamp_seconds{scope="demo", instance="b:9100"}', values: '86400x900'}
+    alert_rule_test:
+      - {eval_time: 71h, alertname: BackupTooOld, exp_alerts: []}
+      - eval_time: 73h
+        alertname: BackupTooOld
+        exp_alerts:
+          - exp_labels: {severity: critical, scope: demo}
+            exp_annotations:
+              summary: demo has had no backup for two days
+              description: 'Check `journalctl -u tamada-backup` on the primary, and take a backup there with `systemctl start tamada-backup`.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#backuptooold
+  - name: a drained member is not down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tamada", instance="b:8008"}', values: '1 1 0x20'}
+      - {series: 'patroni_primary{job="tamada", instance="b:8008", scope="demo", name="b"}', values: '0 0 stale'}
+      - {series: 'tamada_member_drained{job="tamada", instance="a:8008", scope="demo", name="a", member="b"}', values: '1x10 stale'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: MemberDown, exp_alerts: []}
+      - eval_time: 15m
+        alertname: MemberDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: tamada, instance: 'b:8008'}
+            exp_annotations:
+              summary: b:8008 is down
+              description: 'Check the host, `systemctl status tamada` and the logs.'
+              runbook_url: file:///opt/tamada/docs/monitoring.md#memberdown

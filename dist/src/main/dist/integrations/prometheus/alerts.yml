@@ -51,7 +51,11 @@ groups:
           description: 'First check that two clusters do not share one `scope` label. Then find the leader with `tamadactl list {{ $labels.scope }}`, and stop PostgreSQL on the other primary at once. Back up its data before you reinitialize it, because it may hold commits that the leader lacks.'
           runbook_url: file:///opt/tamada/docs/monitoring.md#clusterwithtwoprimaries
       - alert: MemberDown
-        expr: up{job="tamada"} == 0 or on (instance) (patroni_postgres_running == 0 unless tamada_task_running == 1)
+        # The other members report who is drained, and earlier scrapes give the instance of that name.
+        expr: >-
+          (up{job="tamada"} == 0 or on (instance) (patroni_postgres_running == 0 unless tamada_task_running == 1))
+          unless on (instance)
+          (last_over_time(patroni_primary[1d]) and on (scope, name) label_replace(tamada_member_drained, "name", "$1", "member", "(.*)"))
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -115,7 +119,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.name }} of {{ $labels.scope }} cannot reach the DCS'
-          description: 'Check the DCS servers and the network to them. A primary that cannot reach the DCS is {{ $labels.scope }}ted, unless `failsafe_mode` keeps it running.'
+          description: 'Check the DCS servers and the network to them. A primary that cannot reach the DCS is demoted, unless `failsafe_mode` keeps it running.'
           runbook_url: file:///opt/tamada/docs/monitoring.md#storesilent
       - alert: MemberNeedsHelp
         # Tamada only. The labels `code` and `severity` come from the metric.
@@ -134,6 +138,15 @@ groups:
           summary: 'A restore of {{ $labels.scope }} may lack commits: {{ $labels.code }}'
           description: 'Run `tamadactl doctor {{ $labels.scope }}` for the reasons and their remedies.'
           runbook_url: file:///opt/tamada/docs/monitoring.md#backupsatrisk
+      - alert: BackupTooOld
+        # The script tamada-backup writes this metric for the node exporter.
+        expr: time() - max by (scope) (tamada_last_backup_timestamp_seconds) > 2 * 86400
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.scope }} has had no backup for two days'
+          description: 'Check `journalctl -u tamada-backup` on the primary, and take a backup there with `systemctl start tamada-backup`.'
+          runbook_url: file:///opt/tamada/docs/monitoring.md#backuptooold
       - alert: FailoverAtRisk
         # Tamada only.
         expr: max by (scope, code) (tamada_cluster_reason{code=~"dcs_voter_lost|certificate_expired|replication_login_refused|rewind_login_refused|peer_request_failed|connect_address_unusable|dcs_voter_unreachable"}) == 1

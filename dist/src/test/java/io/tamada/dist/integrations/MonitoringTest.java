@@ -129,10 +129,13 @@ class MonitoringTest {
                         Path.of(
                                 "../rest-api/src/main/java/io/tamada/rest/format/MetricsText.java"));
 
+        String script = Files.readString(Integrations.DIRECTORY.resolve("tamada-backup"));
+
         assertThat(
                         METRIC.matcher(Files.readString(Integrations.DIRECTORY.resolve(file)))
                                 .results()
                                 .map(MatchResult::group))
+                .filteredOn(metric -> !script.contains("# TYPE " + metric + " "))
                 .isNotEmpty()
                 .allSatisfy(metric -> assertThat(page).contains("\"" + metric + "\""));
     }

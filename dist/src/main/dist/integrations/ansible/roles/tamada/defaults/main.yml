@@ -32,3 +32,24 @@ tamada_restore_configuration: ""
 
 # The cluster's name here answers the question that a restore asks.
 tamada_restore_confirm: ""
+
+# The section [global] of /etc/pgbackrest.conf. All members must reach the same repository.
+tamada_pgbackrest:
+  repo1-path: /mnt/backups
+  repo1-retention-full: 2
+  start-fast: "y"
+
+# When the primary takes a backup, as OnCalendar of a systemd timer.
+tamada_backup_schedule: "*-*-* 01:00"
+
+# Where Prometheus's node exporter looks for metric files.
+tamada_metrics_directory: /var/lib/prometheus/node-exporter
+
+# A directory on the control node with ca.crt, and NAME.crt and NAME.key for each host. By default tamada_ca_directory signs new ones.
+tamada_certificates: ""
+
+# New passwords under the keys superuser, replication, rewind, rest and raft. The others get random ones.
+tamada_passwords: {}
+
+# The member that remove.yml removes.
+tamada_remove: ""

@@ -9,25 +9,8 @@
 - name: Generate the files
   when: inventory_hostname == tamada_source
   block:
-    - name: Delete the copies of an interrupted run
-      ansible.builtin.file:
-        path: /run/tamada-members
-        state: absent
-
-    - name: Make a private directory in memory
-      ansible.builtin.file:
-        path: /run/tamada-members
-        state: directory
-        mode: "0700"
-
-    - name: Lend it the CA
-      ansible.builtin.copy:
-        src: "{{ tamada_ca_directory }}/{{ item }}"
-        dest: /run/tamada-members/
-        mode: "0600"
-      loop: [ca.crt, ca.key]
-      diff: false
-      when: tamada_joins
+    - name: Prepare a directory, with the CA if there is one
+      ansible.builtin.import_tasks: lend_ca.yml
 
     - name: Run the generator
       ansible.builtin.command:

@@ -5,6 +5,9 @@
 - name: Refuse during a restore
   ansible.builtin.import_tasks: no_restore.yml
 
+- name: Refuse during a rotation
+  ansible.builtin.import_tasks: no_rotation.yml
+
 - name: Prepare the hosts
   ansible.builtin.import_tasks: prepare.yml
 
@@ -12,6 +15,9 @@
   ansible.builtin.systemd:
     name: tamada
   register: tamada_service
+
+- name: Give a new host the backups of the others
+  ansible.builtin.import_tasks: backups_join.yml
 
 # Exit code 3 means only warnings, which are normal before the first start.
 - name: Check a new host

@@ -1,18 +1,13 @@
 ---
-- name: Look at the hosts
-  ansible.builtin.import_tasks: survey.yml
+- name: Look at the members
+  ansible.builtin.import_tasks: members.yml
 
-- name: Refuse during a restore
-  ansible.builtin.import_tasks: no_restore.yml
+- name: Refuse during a rotation
+  ansible.builtin.import_tasks: no_rotation.yml
 
-- name: Require that every host is a member
-  ansible.builtin.assert:
-    that: inventory_hostname in tamada_members
-    fail_msg: This host has no /etc/tamada/node.yml. Run install.yml first.
-    quiet: true
-
-- name: Read the file
-  ansible.builtin.import_tasks: read.yml
+- name: Undrain the member that an interrupted run has drained
+  ansible.builtin.import_tasks: undrain.yml
+  when: "'patching' in tamada_has"
 
 - name: Wait for the cluster
   ansible.builtin.import_tasks: healthy.yml

@@ -1,13 +1,18 @@
 ---
-# The leader may have changed since the hosts were ordered.
 - name: Require a healthy cluster before the upgrade
   ansible.builtin.import_tasks: healthy.yml
 
-- name: Switch over to another member
+# A later run undrains only what this playbook has drained.
+- name: Record that the host is being patched
+  ansible.builtin.copy:
+    content: ""
+    dest: /etc/tamada/patching
+    mode: "0644"
+
+- name: Drain the member, with a switchover if it leads
   ansible.builtin.command:
-    argv: [tamadactl, --strict-exit, -c, /etc/tamada/node.yml, switchover, --leader, "{{ tamada_file.name }}", --force]
+    argv: "{{ tamada_ctl + ['drain', tamada_file.scope, tamada_file.name, '--force'] }}"
   changed_when: true
-  when: tamada_verdict.json.leader == tamada_file.name
 
 - name: Prepare dpkg
   ansible.builtin.import_tasks: dpkg.yml
@@ -17,11 +22,16 @@
     upgrade: safe
     update_cache: true
 
-- name: Require a healthy cluster before the reboot
+- name: Require that the other members are healthy before the reboot
   ansible.builtin.import_tasks: healthy.yml
+  vars:
+    tamada_drained: true
 
 - name: Reboot
   ansible.builtin.reboot:
 
-- name: Wait until the member is back
+- name: Undrain the member
+  ansible.builtin.import_tasks: undrain.yml
+
+- name: Wait until the cluster is healthy again
   ansible.builtin.import_tasks: healthy.yml

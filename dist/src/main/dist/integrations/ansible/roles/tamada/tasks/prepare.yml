@@ -34,23 +34,10 @@
   when: tamada_new_partners | length > 0
   block:
     - name: Add them to raft.partner_addrs
-      ansible.builtin.replace:
-        path: /etc/tamada/node.yml
-        regexp: '^( +)partner_addrs:.*\n(?: +- .*\n)*'
-        replace: "\\1partner_addrs: {{ (tamada_file.raft.partner_addrs + tamada_new_partners) | to_json }}\n"
-        validate: tamada --validate-config --ignore-listen-port %s
-      diff: false
+      ansible.builtin.import_tasks: edit.yml
+      vars:
+        tamada_settings:
+          raft.partner_addrs: "{{ tamada_file.raft.partner_addrs | default([]) + tamada_new_partners }}"
 
-    - name: Ask whether the agent runs
-      ansible.builtin.systemd:
-        name: tamada
-      register: tamada_service
-
-    - name: Reload the agent
-      ansible.builtin.systemd:
-        name: tamada
-        state: reloaded
-      when: tamada_service.status.ActiveState == 'active'
-
-    - name: Read the changed file
-      ansible.builtin.import_tasks: read.yml
+    - name: Reload
+      ansible.builtin.import_tasks: reload.yml

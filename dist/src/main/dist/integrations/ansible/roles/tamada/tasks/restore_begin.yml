@@ -89,7 +89,11 @@
         tamada_bootstrap:
           method: restore
           restore: {command: "{{ tamada_restore_command }}", no_params: true, keep_existing_recovery_conf: true}
-          dcs: "{{ tamada_restore.configuration | dict2items | rejectattr('key', 'equalto', 'pause') | items2dict }}"
+          dcs: >-
+            {{ tamada_restore.configuration | dict2items | rejectattr('key', 'in', ['pause', 'member_tags']) | items2dict
+               | combine({'member_tags': tamada_other_tags} if tamada_other_tags else {}) }}
+        tamada_other_tags: >-
+          {{ tamada_restore.configuration.member_tags | default({}, true) | dict2items | rejectattr('key', 'equalto', tamada_file.name) | items2dict }}
       diff: false
 
 - name: Stop the standbys' agents

@@ -13,10 +13,10 @@
   ansible.builtin.wait_for_connection:
     timeout: 300
 
-- name: Look for the member's file and an unfinished restore
+- name: Look for the member's file and unfinished work
   ansible.builtin.find:
     paths: /etc/tamada
-    patterns: [node.yml, restore.json]
+    patterns: [node.yml, restore.json, rotation.json, patching]
     file_type: any
   register: tamada_found
 
@@ -24,12 +24,14 @@
   ansible.builtin.set_fact:
     tamada_has: "{{ tamada_found.files | map(attribute='path') | map('basename') | list }}"
 
+- name: Note the hosts
+  ansible.builtin.set_fact:
+    tamada_hosts: "{{ groups.tamada | reject('equalto', tamada_absent | default('')) | list }}"
+
 - name: Note the members
   ansible.builtin.set_fact:
-    tamada_hosts: "{{ groups.tamada }}"
-    tamada_members: >-
-      {{ groups.tamada | map('extract', hostvars) | selectattr('tamada_has', 'contains', 'node.yml')
-         | map(attribute='inventory_hostname') | list }}
-    tamada_restoring: >-
-      {{ groups.tamada | map('extract', hostvars) | selectattr('tamada_has', 'contains', 'restore.json')
-         | map(attribute='inventory_hostname') | list }}
+    tamada_members: "{{ tamada_surveyed | selectattr('1', 'contains', 'node.yml') | map('first') | list }}"
+    tamada_restoring: "{{ tamada_surveyed | selectattr('1', 'contains', 'restore.json') | map('first') | list }}"
+    tamada_rotating: "{{ tamada_surveyed | selectattr('1', 'contains', 'rotation.json') | map('first') | list }}"
+  vars:
+    tamada_surveyed: "{{ tamada_hosts | zip(tamada_hosts | map('extract', hostvars, 'tamada_has')) | map('list') | list }}"
