@@ -1,13 +1,16 @@
 package io.tamada.dcs.health;
 
 import io.tamada.dcs.health.internal.HealthFacts;
+import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// How a cluster that has no serving leader is getting one by itself.
@@ -22,6 +25,9 @@ public record Activity(String title, String message) {
     /// Returns null if a leader serves or may serve, and if waiting will not bring one.
     static @Nullable Activity of(HealthFacts facts, FailoverOutlook failover) {
         ClusterView view = facts.view();
+        if (facts.serving() == null && !facts.dcsReachable() && awaitsDcs(facts)) {
+            return new Activity("starting", "The members are waiting for the DCS to start." + WAIT);
+        }
         if (facts.serving() != null
                 || facts.isLeaderUnknown()
                 || !facts.dcsReachable()
@@ -32,7 +38,7 @@ public record Activity(String title, String message) {
         MemberStatus holder = view.leaderMember();
         MemberReport own = holder == null ? null : facts.report(holder.name());
         if (holder != null && own != null && own.problem() == null) {
-            return facts.isStuck(holder) ? null : ofLeader(view, holder.name(), own);
+            return facts.isStuck(holder) ? null : ofLeader(facts, holder.name(), own);
         }
         Collection<MemberReport> reports = facts.reports().values();
         if (holder == null
@@ -58,12 +64,25 @@ public record Activity(String title, String message) {
                 FAILING_OVER,
                 cause
                         + succession(facts, failover)
-                        + (failover.shortcomings().isEmpty() ? WAIT : ""));
+                        + (failover.shortcomings().isEmpty() ? ending(facts) : ""));
+    }
+
+    /// Members that are started together report a DCS that is not there yet only in a note.
+    private static boolean awaitsDcs(HealthFacts facts) {
+        List<Alarm> alarms =
+                facts.members().stream().flatMap(m -> facts.alarms(m).stream()).toList();
+        return facts.view().systemId() == null
+                && alarms.stream().allMatch(Alarm::isNote)
+                && alarms.stream()
+                        .anyMatch(a ->
+                                a.is(AlarmCode.DCS_AWAITS_PARTNERS)
+                                        || a.is(AlarmCode.DCS_NO_MAJORITY));
     }
 
     /// The holder of the leader key responds, and does not serve yet or any more.
     private static @Nullable Activity ofLeader(
-            ClusterView view, MemberName holder, MemberReport report) {
+            HealthFacts facts, MemberName holder, MemberReport report) {
+        ClusterView view = facts.view();
         Activity requested = requested(view);
         if (requested != null || !report.isBusy()) {
             return requested;
@@ -76,7 +95,7 @@ public record Activity(String title, String message) {
                                 .formatted(holder, report.state(), WAIT))
                 : new Activity(
                         FAILING_OVER,
-                        "%s is taking over from %s.%s".formatted(holder, former, WAIT));
+                        "%s is taking over from %s.%s".formatted(holder, former, ending(facts)));
     }
 
     private static @Nullable Activity requested(ClusterView view) {
@@ -89,6 +108,26 @@ public record Activity(String title, String message) {
                     new Activity(FAILING_OVER, "A failover to %s was requested.".formatted(to));
             case null, default -> null;
         };
+    }
+
+    /// Whether strict mode blocks the commits of a new primary, because no other member runs.
+    ///
+    /// @param ignored a member that does not count
+    static boolean blocksCommits(HealthFacts facts, @Nullable String ignored) {
+        long running =
+                facts.members().stream()
+                        .filter(m -> !m.name().value().equals(ignored) && !m.tags().noSync())
+                        .filter(m -> facts.report(m.name()).answer() instanceof PeerAnswer.Answered)
+                        .count();
+        return facts.settings().replication().isStrict()
+                && !facts.settings().isStandbyCluster()
+                && running < 2;
+    }
+
+    private static String ending(HealthFacts facts) {
+        return blocksCommits(facts, null)
+                ? " Strict mode then blocks commits until a standby runs again."
+                : WAIT;
     }
 
     /// Says who takes over when the lease expires, and whether that loses commits.

@@ -21,9 +21,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param formerSeen when the former leader was last seen to renew its lease; null unless that
 ///   lease ran out
+/// @param outage for how long writes were stopped; null if that is unknown, or if they still are
 /// @param commits a clause that says whether commits were lost
 public record Takeover(
-        String leader, String former, Instant at, @Nullable Instant formerSeen, String commits) {
+        String leader,
+        String former,
+        Instant at,
+        @Nullable Instant formerSeen,
+        @Nullable Duration outage,
+        String commits) {
 
     /// Returns null unless the leader's journal shows a failover, or a leader that was shut down.
     static @Nullable Takeover of(HealthFacts facts) {
@@ -46,12 +52,14 @@ public record Takeover(
                                 || !leader.value().equals(history.last().newLeader())
                         ? null
                         : time(history.last().time());
+        Instant at = promoted != null && promoted.isAfter(since) ? promoted : since;
+        Instant seen = time(term.get(OwnTerm.FORMER_SEEN));
+        Duration outage =
+                seen == null || Activity.blocksCommits(facts, former)
+                        ? null
+                        : Duration.between(seen, at);
         return new Takeover(
-                leader.value(),
-                former,
-                promoted != null && promoted.isAfter(since) ? promoted : since,
-                time(term.get(OwnTerm.FORMER_SEEN)),
-                commits(facts, leader, former));
+                leader.value(), former, at, seen, outage, commits(facts, leader, former));
     }
 
     /// A loss that a member has found outweighs what the election has concluded.
@@ -109,13 +117,10 @@ public record Takeover(
                                         leader)
                         : leader + " took over from " + former;
         String stopped =
-                formerSeen == null
+                outage == null
                         ? ""
                         : "writes were stopped for %d s, and "
-                                .formatted(
-                                        Duration.between(formerSeen, at)
-                                                .plusMillis(500)
-                                                .toSeconds());
+                                .formatted(outage.plusMillis(500).toSeconds());
         return "%s at %s; %s%s.".formatted(tookOver, clock.apply(at), stopped, commits);
     }
 }

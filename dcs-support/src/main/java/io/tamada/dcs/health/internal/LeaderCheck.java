@@ -17,14 +17,16 @@ final class LeaderCheck implements ClusterCheck {
     public List<Finding> run(ClusterFacts cluster) {
         HealthFacts facts = cluster.facts();
         List<Finding> found = new ArrayList<>();
+        boolean temporary = cluster.activity() != null;
         if (!facts.dcsReachable()) {
             found.add(
-                    AlarmCode.DCS_UNREACHABLE.finding(
-                            "the DCS is unreachable, so the list of members may be outdated",
-                            RESTORE_DCS));
+                    noteIf(
+                            temporary,
+                            AlarmCode.DCS_UNREACHABLE.finding(
+                                    "the DCS is unreachable, so the list of members may be outdated",
+                                    RESTORE_DCS)));
         }
         MemberName holder = facts.view().leaderName();
-        boolean temporary = cluster.activity() != null;
         if (holder == null && (facts.dcsReachable() || facts.serving() == null)) {
             found.add(
                     noteIf(

@@ -2,6 +2,7 @@ package io.tamada.dcs.health.internal;
 
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.limits.Sizes;
+import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterStatus;
@@ -79,6 +80,9 @@ final class RiskCheck implements ClusterCheck {
     private static List<Finding> ofMember(ClusterFacts cluster, MemberStatus member) {
         MemberReport report = cluster.facts().report(member.name());
         List<Finding> found = new ArrayList<>();
+        report.alarms().stream()
+                .filter(Alarm::isNote)
+                .forEach(note -> found.add(risk(note.message(), "").as(Severity.NOTE)));
         if (report.isUnfenced()) {
             found.add(
                     risk(

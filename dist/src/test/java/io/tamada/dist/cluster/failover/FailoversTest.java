@@ -84,6 +84,19 @@ class FailoversTest {
                 writes.awaitMore(6);
                 if (hostLost) {
                     Verdicts.await(cluster.awaitPrimary(), State.DEGRADED, "member_missing");
+                    String commits =
+                            mode.equals("off")
+                                    ? "whether commits were lost is unknown"
+                                    : "no commits were lost";
+                    Eventually.await(
+                            "the failover is described",
+                            () -> {
+                                assertThat(cluster.ctl("list"))
+                                        .containsPattern(
+                                                "Health: degraded. .* is missing since .* took over at .*; writes were stopped for \\d+ s, and "
+                                                        + commits);
+                                return true;
+                            });
                     primary.start();
                 }
                 // Killing the source of a running rewind would force a new base backup, which

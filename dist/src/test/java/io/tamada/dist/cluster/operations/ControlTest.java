@@ -119,7 +119,7 @@ class ControlTest {
                 "all is well",
                 () -> {
                     assertThat(output("doctor"))
-                            .contains("can take over when the leader fails")
+                            .contains("A failover would promote")
                             .endsWith("All checks passed\n");
                     return true;
                 });
