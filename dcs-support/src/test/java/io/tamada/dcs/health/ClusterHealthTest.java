@@ -148,6 +148,20 @@ class ClusterHealthTest {
     }
 
     @Test
+    void aStandbyThatAnUpgradeHoldsBackIsANoteThatNamesTheNextCommand() {
+        report(
+                C,
+                "'state': 'stopped', 'role': 'replica', 'tamada': {'notes': [{'code': 'upgrade_unfinished', 'severity': 'note', 'message': 'is held', 'remedy': 'finish it'}]}");
+
+        assertThat(ClusterHealth.of(facts(), voters).reasons())
+                .singleElement()
+                .satisfies(reason -> {
+                    assertThat(reason.isNote()).isTrue();
+                    assertThat(reason.alarm().text()).isEqualTo("is held; finish it");
+                });
+    }
+
+    @Test
     void commitsSurviveTheLeadersSiteOnlyIfAnotherSiteMustAcknowledge() {
         Map.of(A, "east", B, "east", C, "west")
                 .forEach((name, site) ->

@@ -170,9 +170,9 @@ public record HealthFacts(
                 .anyMatch(a -> a.severity() != Severity.NOTE && Stream.of(codes).anyMatch(a::is));
     }
 
-    /// Whether a member has a critical alarm, so that waiting will not help it.
+    /// Whether a member has an alarm that keeps it from its job, so that waiting will not help it.
     public boolean isStuck(MemberStatus member) {
-        return alarms(member).stream().anyMatch(alarm -> alarm.severity() == Severity.CRITICAL);
+        return alarms(member).stream().anyMatch(Alarm::disablesMember);
     }
 
     /// Returns how long ago a standby last saw the leader renew its lease; null if none reports it.

@@ -28,9 +28,10 @@ final class MembersCheck implements ClusterCheck {
                 found.add(drained(cluster, name.value(), report.problem() != null));
             } else if (report.problem() != null) {
                 found.add(unanswered(cluster, member).about(name.value()));
-            } else if (!HealthFacts.isRunning(report)
-                    // The standby that an upgrade holds back is stopped on purpose.
-                    && !facts.raises(member, UpgradeRecord.UNFINISHED)) {
+            } else if (facts.alarms(member).stream()
+                    .anyMatch(a -> a.is(UpgradeRecord.UNFINISHED))) {
+                found.addAll(heldBack(facts, member));
+            } else if (!HealthFacts.isRunning(report)) {
                 found.add(
                         noteIf(
                                 (report.isBusy() || cluster.isSettling()) && !facts.isStuck(member),
@@ -76,6 +77,19 @@ final class MembersCheck implements ClusterCheck {
                         "when the work on its host is done, run "
                                 + cluster.command("undrain", member))
                 .about(member);
+    }
+
+    /// The standby that an upgrade holds back is stopped on purpose. Its note says so, until that
+    /// becomes an alarm of the member itself.
+    private static List<Finding> heldBack(HealthFacts facts, MemberStatus member) {
+        return facts.alarms(member).stream()
+                .filter(alarm -> alarm.is(UpgradeRecord.UNFINISHED) && alarm.isNote())
+                .map(note ->
+                        UpgradeRecord.UNFINISHED
+                                .finding(note.message(), note.remedy())
+                                .about(member.name().value())
+                                .as(note.severity()))
+                .toList();
     }
 
     private static Finding unanswered(ClusterFacts cluster, MemberStatus member) {
