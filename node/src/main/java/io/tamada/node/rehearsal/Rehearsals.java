@@ -48,15 +48,12 @@ public final class Rehearsals implements AutoCloseable {
 
     private static final Duration AFTER_ERROR = Duration.ofMinutes(1);
 
-    /// Long enough for a reload to follow the change of a password.
-    private static final Duration GRACE = Duration.ofSeconds(15);
-
     private final HaNode node;
     private final Function<ClusterSettings, ConfigDocument> postgresql;
     private final PeerRoutes routes;
     private final Map<Route, RefusedPassword> passwords;
     private final ArchiveAccess archive;
-    private final Reconciler upstreamLogin;
+    
     private final Map<MemberName, PeerRehearsal> peers = new ConcurrentHashMap<>();
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(PlatformThreads.factory("rehearsal"));
@@ -79,12 +76,6 @@ public final class Rehearsals implements AutoCloseable {
                         Route.REWIND,
                         new RefusedPassword(node.time()));
         archive = new ArchiveAccess(node.time());
-        upstreamLogin =
-                new Reconciler(
-                        node.time(),
-                        AlarmCode.REPLICATION_LOGIN_REFUSED,
-                        GRACE,
-                        "correct postgresql.authentication.replication, the role or pg_hba before the stream is interrupted");
         configuredAt = node.time().wall();
     }
 
@@ -210,15 +201,13 @@ public final class Rehearsals implements AutoCloseable {
         MemberName upstream = PeerRehearsal.streamsFrom(status);
         PeerRehearsal peer = upstream == null ? null : peers.get(upstream);
         Rehearsed login = peer == null ? null : peer.results().get(Route.REPLICATION);
-        boolean _ =
-                upstreamLogin.observed(
-                        "upstream",
-                        login != null && login.outcome().result() == Rehearsal.Result.REFUSED
-                                ? "a new replication connection to %s is refused: %s"
-                                        .formatted(upstream, login.outcome().error())
-                                : null);
-        List<Finding> all = new ArrayList<>(upstreamLogin.problems());
-        if (status.postgres() instanceof LocalPostgres.Standby) {
+        List<Finding> all = new ArrayList<>();
+        if (login != null && login.outcome().result() == Rehearsal.Result.REFUSED) {
+            all.add(AlarmCode.REPLICATION_LOGIN_REFUSED.finding(
+                "a new replication connection to %s is refused: %s".formatted(upstream, login.outcome().error()),
+                "correct postgresql.authentication.replication, the role or pg_hba before the stream is interrupted"));
+        }
+if (status.postgres() instanceof LocalPostgres.Standby) {
             all.addAll(archive.findings());
         }
         return all;

@@ -59,10 +59,7 @@ public final class ServerChecks {
                                 new TrustedLogins(),
                                 new LocaleCheck(),
                                 new CommitDurability(),
-                                new ApplyDelay(),
-                                new AccessVersion(),
-                                new PrimaryDuties(),
-                                new LastArchived()))
+                                new ServerFacts()))
                 .toList();
     }
 
