@@ -16,7 +16,6 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.port.PlatformThreads;
-import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.archive.ArchiveAccess;
 import io.tamada.pg.source.LoginRehearsal;
@@ -53,7 +52,7 @@ public final class Rehearsals implements AutoCloseable {
     private final PeerRoutes routes;
     private final Map<Route, RefusedPassword> passwords;
     private final ArchiveAccess archive;
-    
+
     private final Map<MemberName, PeerRehearsal> peers = new ConcurrentHashMap<>();
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(PlatformThreads.factory("rehearsal"));
@@ -203,11 +202,13 @@ public final class Rehearsals implements AutoCloseable {
         Rehearsed login = peer == null ? null : peer.results().get(Route.REPLICATION);
         List<Finding> all = new ArrayList<>();
         if (login != null && login.outcome().result() == Rehearsal.Result.REFUSED) {
-            all.add(AlarmCode.REPLICATION_LOGIN_REFUSED.finding(
-                "a new replication connection to %s is refused: %s".formatted(upstream, login.outcome().error()),
-                "correct postgresql.authentication.replication, the role or pg_hba before the stream is interrupted"));
+            all.add(
+                    AlarmCode.REPLICATION_LOGIN_REFUSED.finding(
+                            "a new replication connection to %s is refused: %s"
+                                    .formatted(upstream, login.outcome().error()),
+                            "correct postgresql.authentication.replication, the role or pg_hba before the stream is interrupted"));
         }
-if (status.postgres() instanceof LocalPostgres.Standby) {
+        if (status.postgres() instanceof LocalPostgres.Standby) {
             all.addAll(archive.findings());
         }
         return all;

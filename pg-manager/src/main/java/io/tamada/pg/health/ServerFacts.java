@@ -1,10 +1,10 @@
 package io.tamada.pg.health;
 
-import io.tamada.pg.sql.Sql;
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +28,10 @@ final class ServerFacts implements ServerCheck {
             "SELECT coalesce(current_setting(name, true), '') FROM unnest('{archive_mode,archive_command,archive_library,ssl}'::text[]) WITH ORDINALITY p(name, n) ORDER BY n";
 
     private volatile @Nullable Boolean archives;
-    private volatile @Nullable Boolean offersTls; private volatile @Nullable String applyDelay; private volatile @Nullable String lastArchived; private volatile @Nullable String accessVersion;
+    private volatile @Nullable Boolean offersTls;
+    private volatile @Nullable String applyDelay;
+    private volatile @Nullable String lastArchived;
+    private volatile @Nullable String accessVersion;
 
     @Override
     public String id() {
@@ -55,7 +58,10 @@ final class ServerFacts implements ServerCheck {
 
     /// Before PostgreSQL 12, recovery settings cannot be queried.
     private static @Nullable String applyDelay(CheckedServer server) throws SQLException {
-        String value = server.version() >= 120_000 ? server.sql().one("SHOW " + APPLY_DELAY) : server.files().recoverySetting(APPLY_DELAY);
+        String value =
+                server.version() >= 120_000
+                        ? server.sql().one("SHOW " + APPLY_DELAY)
+                        : server.files().recoverySetting(APPLY_DELAY);
         return Values.scaled(value, Values.MICROS, 1000).orElse(0) > 0 ? value : null;
     }
 
@@ -64,18 +70,26 @@ final class ServerFacts implements ServerCheck {
     private static @Nullable String accessVersion(CheckedServer server) throws SQLException {
         String query =
                 """
-                                SELECT concat((SELECT sum(xmin::text::bigint) FROM pg_authid WHERE rolname IN (%s, %s)), '-',
-                                              sum(extract(epoch FROM modification)::bigint) FILTER (WHERE modification <= pg_conf_load_time()),
-                                              '-', current_setting('ssl'))
-                                  FROM unnest(ARRAY['hba_file', 'ident_file']) file,
-                                       pg_stat_file(CASE WHEN current_setting('server_version_num')::int >= 110000 THEN current_setting(file) END, true)\
-                                """.formatted(Sql.literal(server.settings().replication.usernameOrSystemUser()), Sql.literal(server.logins().rewindRole().usernameOrSystemUser()));
+                SELECT concat((SELECT sum(xmin::text::bigint) FROM pg_authid WHERE rolname IN (%s, %s)), '-',
+                              sum(extract(epoch FROM modification)::bigint) FILTER (WHERE modification <= pg_conf_load_time()),
+                              '-', current_setting('ssl'))
+                  FROM unnest(ARRAY['hba_file', 'ident_file']) file,
+                       pg_stat_file(CASE WHEN current_setting('server_version_num')::int >= 110000 THEN current_setting(file) END, true)\
+                """
+                        .formatted(
+                                Sql.literal(server.settings().replication.usernameOrSystemUser()),
+                                Sql.literal(server.logins().rewindRole().usernameOrSystemUser()));
         return server.sql().one(query);
     }
 
     @Override
     public void addTo(MemberObservations.Builder observations) {
-        observations.archives(archives).offersTls(offersTls).applyDelay(applyDelay).lastArchivedWal(lastArchived).accessVersion(accessVersion);
+        observations
+                .archives(archives)
+                .offersTls(offersTls)
+                .applyDelay(applyDelay)
+                .lastArchivedWal(lastArchived)
+                .accessVersion(accessVersion);
     }
 
     private static String asPrimary(ServerSettings settings, String name, String running) {
