@@ -5,6 +5,7 @@ import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.output.YamlText;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,7 +36,9 @@ final class ShowConfigCommand extends CtlCommand {
         ClusterClient target = ctl.openGroup(cluster, group);
         ClusterView view = target.snapshot().view();
         if (view.config() != null || view.unreadConfig() != null) {
-            console().line(YamlText.of(target.config().root()));
+            // The client says why it cannot read a configuration.
+            ConfigDocument config = view.config() != null ? view.config().value() : target.config();
+            console().line(YamlText.of(config.root()));
         } else {
             ctl.failIfStrict(
                     "The config key does not exist in the cluster " + ctl.clusterName(cluster));
