@@ -177,15 +177,11 @@ public final class ServerChecks {
         MemberObservations.Builder observations = MemberObservations.builder();
         for (ServerCheck check : list(List::of)) {
             Result result = Result.of(check, server);
-            // One look cannot tell whether a condition lasts, unless it is an error in a file.
-            boolean certain =
-                    !check.mayBeTransient()
-                            || check == ServerCondition.FILES
-                            || check == ServerCondition.ACCESS_RULES;
+            // One look cannot tell whether a transient condition lasts.
             result.findings()
                     .forEach(found ->
                             findings.add(
-                                    found.isCritical() && !certain
+                                    found.isCritical() && check.mayBeTransient()
                                             ? found.as(Severity.WARNING)
                                             : found));
             if (result.error() != null) {
