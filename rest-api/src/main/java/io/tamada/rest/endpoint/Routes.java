@@ -186,7 +186,7 @@ public final class Routes implements AutoCloseable {
         read(
                 "/verdict",
                 Operation.of(
-                                "Asks all members and returns the cluster's health: healthy, degraded or unavailable.")
+                                "Asks all members and returns the cluster's health: healthy, degraded, unavailable or unknown.")
                         .answers(
                                 200,
                                 "The `state`, its `reasons`, the `missing` members, what a `failover` would do, and its duration in `failover_seconds`.")
