@@ -16,6 +16,7 @@ import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WriteResult;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
@@ -248,12 +249,20 @@ public final class ClusterDcs implements AutoCloseable {
         String text =
                 store.problems().stream()
                         .findFirst()
-                        .map(Finding::text)
+                        .map(ClusterDcs::outage)
                         .orElse(
                                 "%s. Check that it is running, and check its address in %s"
                                         .formatted(problem, inputNames().dcsAddress()));
         return new ClientException.Unavailable(
                 "Could not read the DCS: " + text, new IOException(problem));
+    }
+
+    /// A client cannot tell a lost DCS from one that is starting, so it leaves the advice to
+    /// recreate the DCS to the members' alarms.
+    private static String outage(Finding finding) {
+        return finding.code().equals(AlarmCode.DCS_NO_MAJORITY)
+                ? finding.message() + "; start their agents or repair the network"
+                : finding.text();
     }
 
     /// Subscribes to change notifications for the addressed group.

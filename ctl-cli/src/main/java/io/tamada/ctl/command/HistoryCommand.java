@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description =
-                "Shows the failover and switchover history: where and why each timeline ended, and the new leader.",
+                "Shows the failover and switchover history: where each timeline ended, and the new leader.",
         footerHeading = "%nExamples:%n",
         footer = {"  tamadactl history batman", "  tamadactl history batman -f json"})
 final class HistoryCommand extends CtlCommand {

@@ -122,7 +122,8 @@ public record WhyText(
                                 Comparator.comparing((ClusterHealth.Reason r) -> !r.raised())
                                         .thenComparing(r -> !causes.contains(r)))
                         .toList()) {
-            if (wanted.test(reason) && Footer.isShown(health, reason)) {
+            boolean explained = reason.member() == null && !causes.contains(reason);
+            if (wanted.test(reason) && !explained && Footer.isShown(health, reason)) {
                 first.putIfAbsent(reason.about(), Footer.line(reason));
             }
         }

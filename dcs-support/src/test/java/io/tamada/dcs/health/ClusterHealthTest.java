@@ -315,6 +315,11 @@ class ClusterHealthTest {
                         "failing over. a has not responded for 23 s. b takes over in about 7 s, and loses no commits. No action is needed.");
         assertThat(health.reasons()).allMatch(ClusterHealth.Reason::isNote);
 
+        config.put("synchronous_mode_strict", true);
+        view.withoutMember(C);
+        assertThat(description())
+                .endsWith("Strict mode then blocks commits until a standby runs again.");
+
         config.put("pause", true);
         assertThat(ClusterHealth.of(facts()).describe(NOW).getFirst()).startsWith("unavailable");
     }
@@ -347,6 +352,11 @@ class ClusterHealthTest {
 
         view.status(view.build().status().withLosslessEnds(Map.of(Timeline.FIRST, Lsn.of(16))));
         assertThat(description()).startsWith(past + "no commits were lost.\n");
+
+        config.putAll(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
+        assertThat(description())
+                .startsWith("unavailable. a is missing")
+                .doesNotContain("were stopped");
     }
 
     @Test
@@ -410,6 +420,22 @@ class ClusterHealthTest {
         primary(A, started + 600);
         assertThat(ClusterHealth.of(facts(), voters).reasons())
                 .noneMatch(ClusterHealth.Reason::isNote);
+    }
+
+    @Test
+    void aNewClusterThatWaitsForItsDcsIsStarting() {
+        dcsReachable = false;
+        view.leader(LeaderKey.free())
+                .withoutMember(B)
+                .withoutMember(C)
+                .status(ClusterStatus.UNKNOWN);
+        report(
+                A,
+                "'state': 'stopped', 'tamada': {'notes': [{'code': 'dcs_no_majority', 'severity': 'note'}]}");
+        assertThat(description()).startsWith("starting.");
+        assertThat(ClusterHealth.of(facts()).reasons())
+                .isNotEmpty()
+                .allMatch(ClusterHealth.Reason::isNote);
     }
 
     @Test
