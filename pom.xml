@@ -31,7 +31,7 @@
     <connection>scm:git:${home.url}.git</connection>
   </scm>
 
-  <!-- The libraries that users depend on. The profile `everything` has the other modules.
+  <!-- The modules that the BOM lists. The profile `everything` has the other modules.
        A new module is one line here and one entry in bom/pom.xml; a new backend also goes into agent-cli, ctl-cli and dist.
        A parallel build starts modules in this order, so those with the longest tests come first. -->
   <modules>
@@ -52,6 +52,9 @@
     <module>jdbc</module>
     <module>client</module>
     <module>testing/testkit-cluster</module>
+    <module>agent-cli</module>
+    <module>ctl-cli</module>
+    <module>testing/simulator</module>
   </modules>
 
   <properties>
@@ -519,6 +522,36 @@
             <notimestamp>true</notimestamp>
             <!-- Otherwise the plugin starts another Maven in each module that it links to. -->
             <detectOfflineLinks>false</detectOfflineLinks>
+            <!-- The exported packages; BomTest compares them with exported-types.txt. -->
+            <sourceFileIncludes>
+              <include>module-info.java</include>
+              <include>io/tamada/client/*.java</include>
+              <include>io/tamada/client/jdbc/*.java</include>
+              <include>io/tamada/dcs/*.java</include>
+              <include>io/tamada/dcs/health/*.java</include>
+              <include>io/tamada/dcs/plan/*.java</include>
+              <include>io/tamada/ha/*.java</include>
+              <include>io/tamada/ha/dcs/*.java</include>
+              <include>io/tamada/ha/health/*.java</include>
+              <include>io/tamada/ha/model/*.java</include>
+              <include>io/tamada/ha/port/*.java</include>
+              <include>io/tamada/ha/time/*.java</include>
+              <include>io/tamada/jdbc/*.java</include>
+              <include>io/tamada/node/*.java</include>
+              <include>io/tamada/pg/*.java</include>
+              <include>io/tamada/pg/guard/*.java</include>
+              <include>io/tamada/rest/*.java</include>
+              <include>io/tamada/testkit/*.java</include>
+              <include>io/tamada/testkit/cluster/*.java</include>
+              <include>io/tamada/testkit/server/*.java</include>
+              <!-- A repository requires Javadoc also of the modules that export nothing. -->
+              <include>io/tamada/dcs/*/*Provider.java</include>
+              <include>io/tamada/agent/AgentMain.java</include>
+              <include>io/tamada/ctl/CtlMain.java</include>
+              <include>io/tamada/citus/package-info.java</include>
+              <include>io/tamada/configuration/package-info.java</include>
+              <include>io/tamada/simulator/SimulatorMain.java</include>
+            </sourceFileIncludes>
           </configuration>
         </plugin>
         <plugin>
@@ -714,9 +747,6 @@
         </property>
       </activation>
       <modules>
-        <module>agent-cli</module>
-        <module>ctl-cli</module>
-        <module>testing/simulator</module>
         <module>testing/benchmarks</module>
         <module>testing/harness</module>
         <module>testing/tools</module>
@@ -727,11 +757,12 @@
         <module>examples/embed-minimal</module>
         <module>examples/embed-engine</module>
         <module>examples/cluster-observer</module>
+        <module>examples/fleet</module>
         <module>examples/junit-cluster</module>
         <module>examples/custom-backend</module>
       </modules>
     </profile>
-    <!-- `mvn install -Dlibraries` installs only the libraries, with their sources and Javadoc, and builds no tests. -->
+    <!-- `mvn install -Dlibraries` installs only what the BOM lists, with their sources and Javadoc, and builds no tests. -->
     <profile>
       <id>libraries</id>
       <activation>
@@ -739,6 +770,9 @@
           <name>libraries</name>
         </property>
       </activation>
+      <modules>
+        <module>api-docs</module>
+      </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <license.skipAddThirdParty>true</license.skipAddThirdParty>
@@ -966,6 +1000,9 @@
     <!-- Builds the Javadoc of every module. The profile `lint` checks the comments too. -->
     <profile>
       <id>docs</id>
+      <modules>
+        <module>api-docs</module>
+      </modules>
       <build>
         <plugins>
           <plugin>
@@ -983,9 +1020,37 @@
         </plugins>
       </build>
     </profile>
+    <!-- A module without a descriptor uses packages that are not exported, so Javadoc must read the class path, as the compiler does. -->
+    <profile>
+      <id>class-path</id>
+      <activation>
+        <file>
+          <missing>src/main/java/module-info.java</missing>
+        </file>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-javadoc-plugin</artifactId>
+              <configuration>
+                <legacyMode>true</legacyMode>
+                <additionalOptions>
+                  <option>--source-path</option>
+                  <option>'${project.build.sourceDirectory}'</option>
+                </additionalOptions>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- For dev/lint/javadoc, which runs beside tests that use the build. -->
     <profile>
       <id>javadoc</id>
+      <modules>
+        <module>api-docs</module>
+      </modules>
       <build>
         <directory>target/javadoc</directory>
       </build>

@@ -45,16 +45,5 @@
   </dependencies>
 
   <build>
-    <pluginManagement>
-      <plugins>
-        <!-- The simulator uses packages that are not exported, so Javadoc must read them from the class path, as the compiler does. -->
-        <plugin>
-          <artifactId>maven-javadoc-plugin</artifactId>
-          <configuration>
-            <legacyMode>true</legacyMode>
-          </configuration>
-        </plugin>
-      </plugins>
-    </pluginManagement>
   </build>
 </project>

@@ -3,7 +3,6 @@ package example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.tamada.testkit.cluster.Member;
-import io.tamada.testkit.cluster.PostgresCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -12,15 +11,10 @@ import java.sql.Statement;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests with three real servers that an application survives the loss of its primary.
 @Tag("integration")
-class OrdersTest {
-
-    @RegisterExtension
-    static final PostgresCluster DATABASE =
-            PostgresCluster.ofMembers(3).withParameter("lock_timeout", "5s").withInitScript("schema.sql");
+class OrdersTest extends WithDatabase {
 
     @BeforeEach
     void startWithAllMembersAndNoOrders() throws SQLException {

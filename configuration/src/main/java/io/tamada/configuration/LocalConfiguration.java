@@ -84,7 +84,7 @@ public final class LocalConfiguration {
                     BackendJars.missingFor(placed.document())
                                     .orElse(
                                             providers.sections().isEmpty()
-                                                    ? "no DCS backend is installed; add one of the jars tamada-dcs-NAME-VERSION-standalone.jar to the class path"
+                                                    ? BackendJars.missingAny()
                                                     : "no DCS is configured; add one of these sections: "
                                                             + String.join(
                                                                     ", ", providers.sections()))

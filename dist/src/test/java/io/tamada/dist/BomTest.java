@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class BomTest {
@@ -59,5 +60,38 @@ class BomTest {
         return bom.managedDependencies().stream()
                 .filter(entry -> entry.groupId().equals("io.tamada"))
                 .toList();
+    }
+
+    @Test
+    void theBuildOfTheLibrariesInstallsEveryModuleThatItNames() {
+        String beforeProfiles =
+                SourceTree.text(SourceTree.TOP.resolve("pom.xml")).split("<profiles>", 2)[0];
+
+        assertThat(ours())
+                .allSatisfy(entry ->
+                        assertThat(beforeProfiles)
+                                .containsPattern(
+                                        "<module>(testing/)?"
+                                                + entry.artifactId().substring("tamada-".length())
+                                                + "<"));
+    }
+
+    @Test
+    void theJavadocHasExactlyTheExportedPackages() {
+        List<String> documented =
+                Pattern.compile("<include>(io/tamada[a-z/]*)/\\*\\.java<")
+                        .matcher(SourceTree.text(SourceTree.TOP.resolve("pom.xml")))
+                        .results()
+                        .map(match -> match.group(1).replace('/', '.'))
+                        .toList();
+
+        assertThat(documented)
+                .hasSameElementsAs(
+                        SourceTree.text(
+                                        SourceTree.TOP.resolve(
+                                                "dist/src/test/resources/exported-types.txt"))
+                                .lines()
+                                .map(type -> type.replaceFirst("\\.[A-Z].*", ""))
+                                .toList());
     }
 }

@@ -24,12 +24,13 @@ final class SourceTree {
 
     private SourceTree() {}
 
-    /// All modules of the build, in the order of the root POM, without the examples and the
-    /// development tools.
+    /// All modules of the build, in the order of the root POM, without the examples, the
+    /// development tools and the Javadoc.
     static List<Module> modules() {
         return Pom.read(TOP).modules().stream()
                 .filter(folder ->
-                        !folder.startsWith("examples/") && !folder.equals("testing/tools"))
+                        !folder.startsWith("examples/")
+                                && !List.of("testing/tools", "api-docs").contains(folder))
                 .map(Module::new)
                 .toList();
     }

@@ -5,6 +5,7 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.node.NodeException;
 import io.tamada.node.TamadaNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ApplicationArguments;
@@ -31,9 +32,17 @@ public class DatabaseApplication {
     /// Spring closes it at shutdown, which stops PostgreSQL and releases the lease.
     @Bean
     TamadaNode node(ApplicationArguments arguments) throws NodeException, InterruptedException {
-        return TamadaNode.fromConfig(Path.of(arguments.getSourceArgs()[0]))
+        TamadaNode node = TamadaNode.fromConfig(Path.of(arguments.getSourceArgs()[0]))
                 .listener(DatabaseApplication::log)
                 .start();
+        try {
+            // The beans that depend on this one can then connect. A new standby is cloned first.
+            node.awaitRunning(Duration.ofHours(1));
+            return node;
+        } catch (NodeException | InterruptedException e) {
+            node.close();
+            throw e;
+        }
     }
 
     private static void log(HaEvent event) {

@@ -48,7 +48,8 @@ class MemberMeters {
     private Meter register(Series series, Metric metric) {
         List<Tag> tags =
                 series.labels().entrySet().stream().map(l -> Tag.of(l.getKey(), l.getValue())).toList();
-        return metric.counter()
+        // The Prometheus registry appends _total to a counter's name, which would rename Patroni's WAL positions.
+        return metric.counter() && metric.name().endsWith("_total")
                 ? FunctionCounter.builder(series.name(), values, all -> all.getOrDefault(series, 0.0))
                         .description(metric.help())
                         .tags(tags)

@@ -26,6 +26,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A cluster member that manages one PostgreSQL instance.
 ///
+/// ```java
+/// try (HaAgent agent = HaAgent.builder().scope("demo").member(member).store(store)
+///         .postgres(postgres).peers(peers).watchdog(leaseGuard).build()) {
+///     agent.start();
+///     agent.ended().toCompletableFuture().join();
+/// }
+/// ```
+///
 /// This is the low-level API. `TamadaNode` in `tamada-node` builds a complete member with fencing.
 ///
 /// Create an agent with [#builder()]. The agent owns the DCS client, the PostgreSQL control, the

@@ -11,6 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Opens the connections of [TamadaDriver]. It is a JavaBean, and is not a pool.
 ///
+/// ```java
+/// TamadaDataSource database = new TamadaDataSource();
+/// database.setUrl("jdbc:tamada://pg1:8008,pg2:8008/shop");
+/// database.setUser("app");
+/// database.setPassword(System.getenv("APP_PASSWORD"));
+/// ```
+///
 /// It need not be closed: the cluster is watched only while connections are open, and for 30
 /// seconds after that.
 public final class TamadaDataSource implements DataSource {

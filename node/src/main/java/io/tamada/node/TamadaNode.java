@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -102,7 +103,13 @@ public final class TamadaNode implements AutoCloseable {
                         "PostgreSQL does not accept connections after %d s; the status is %s"
                                 .formatted(limit.toSeconds(), now));
             }
-            TimeUnit.NANOSECONDS.sleep(by.within(POLL).remaining().toNanos());
+            try {
+                int _ =
+                        running.ended()
+                                .get(by.within(POLL).remaining().toNanos(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException | ExecutionException _) {
+                // The next round looks at the status again.
+            }
         }
     }
 

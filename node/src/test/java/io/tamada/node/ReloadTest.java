@@ -135,4 +135,34 @@ class ReloadTest {
             return client.send(request, BodyHandlers.ofString());
         }
     }
+
+    @Test
+    @DisabledIfSystemProperty(
+            named = "user.name",
+            matches = "root",
+            disabledReason = "a node refuses to run as root")
+    void aValueFromCodeOverridesTheFileAndOutlastsItsReload() throws Exception {
+        Practice practice = withoutStore();
+        URI command = URI.create(origin(practice) + "/sigterm");
+        try (TamadaNode node =
+                TamadaNode.fromConfig(practice.file).set("name", "from-code").start()) {
+            assertThat(node.status().name()).isEqualTo("from-code");
+
+            assertThatThrownBy(() -> node.reload("postgresql.pre_promote", "sh -c 'never closed"))
+                    .isInstanceOf(NodeException.class);
+            node.reload(
+                    "restapi.authentication",
+                    Map.of("username", "u", "password", "p".toCharArray()));
+            node.reload();
+            assertThat(answer(command)).isEqualTo(401);
+
+            assertThatThrownBy(() -> node.awaitRunning(Duration.ZERO))
+                    .hasMessageContaining("does not accept connections");
+            node.stop();
+            assertThatThrownBy(() -> node.awaitRunning(Duration.ofHours(1)))
+                    .hasMessageContaining("has terminated");
+        } finally {
+            ShelfProvider.STOCK.remove(practice.home.toString());
+        }
+    }
 }

@@ -50,6 +50,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Manages the local PostgreSQL server on behalf of the HA engine.
 ///
+/// ```java
+/// PostgresSettings server = PostgresSettings.of("demo", name, section, ConfigDocument.EMPTY);
+/// HaAgentBuilder agent = HaAgent.builder().postgres(new PostgresManager(server, time));
+/// ```
+///
 /// The server is not a child of this process and keeps running when the process exits. A new
 /// manager for the same data directory takes over the running server. The manager never starts
 /// PostgreSQL as root.

@@ -35,6 +35,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves a member's REST API until it is closed.
 ///
+/// ```java
+/// try (RestServer _ = RestServer.start(RestSettings.of(section), agent, () -> {})) {
+///     agent.start();
+///     agent.ended().toCompletableFuture().join();
+/// }
+/// ```
+///
 /// Reads are served from the member's published snapshot. They do not query the DCS or PostgreSQL,
 /// or wait for the engine. Commands are written to the DCS or passed to the engine, each with a
 /// timeout.

@@ -18,6 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// Opens connections to the cluster's current primary, waits for a new one during a failover, and
 /// aborts the connections to the former one. Use it behind a connection pool.
 ///
+/// ```java
+/// try (PrimaryDataSource database = new PrimaryDataSource(cluster, "shop", login);
+///         Connection connection = database.getConnection()) {
+///     connection.createStatement().execute("INSERT INTO orders VALUES (1)");
+/// }
+/// ```
+///
 /// It behaves like the driver in `tamada-jdbc`, and also follows the DCS through a [ClusterClient].
 /// An application that needs only connections should use that driver.
 public final class PrimaryDataSource implements DataSource, AutoCloseable {

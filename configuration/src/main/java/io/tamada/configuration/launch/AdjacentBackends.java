@@ -14,11 +14,15 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the backends of a program that was started with `java -jar`, which ignores the class path
 /// option.
@@ -32,8 +36,8 @@ public final class AdjacentBackends {
     /// their libraries find their own parts.
     public static ClassLoader install() {
         ClassLoader own = AdjacentBackends.class.getClassLoader();
-        String classPath = System.getProperty("java.class.path", "");
-        if (classPath.contains(File.pathSeparator) || !classPath.endsWith(".jar")) {
+        String classPath = onlyJar();
+        if (classPath == null) {
             return own;
         }
         try {
@@ -55,6 +59,33 @@ public final class AdjacentBackends {
             return loader;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot list the jars beside " + classPath, e);
+        }
+    }
+
+    /// Returns the program's jar if the class path has nothing else; otherwise null.
+    private static @Nullable String onlyJar() {
+        String classPath = System.getProperty("java.class.path", "");
+        return classPath.contains(File.pathSeparator) || !classPath.endsWith(".jar")
+                ? null
+                : classPath;
+    }
+
+    /// Returns the version in the name of an artifact's standalone jar beside the program, even if
+    /// that jar is not loaded.
+    static Optional<String> versionOf(String artifact) {
+        String program = onlyJar();
+        if (program == null) {
+            return Optional.empty();
+        }
+        Pattern name = Pattern.compile(Pattern.quote(artifact) + "-(.+)-standalone\\.jar");
+        try (Stream<Path> files =
+                Files.list(Objects.requireNonNull(Path.of(program).toRealPath().getParent()))) {
+            return files.map(file -> name.matcher(String.valueOf(file.getFileName())))
+                    .filter(Matcher::matches)
+                    .map(match -> match.group(1))
+                    .findFirst();
+        } catch (IOException _) {
+            return Optional.empty();
         }
     }
 

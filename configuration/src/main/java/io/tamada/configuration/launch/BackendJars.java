@@ -1,8 +1,12 @@
 package io.tamada.configuration.launch;
 
 import io.tamada.ha.model.ConfigDocument;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Stream;
 
 /// The artifacts of Tamada's own backends, for the error about a missing one.
 public final class BackendJars {
@@ -32,8 +36,56 @@ public final class BackendJars {
                 .sorted()
                 .filter(section -> configuration.at(section) != null)
                 .findFirst()
-                .map(section ->
-                        "the backend for the section '%s' is not installed; add tamada-dcs-%s-VERSION-standalone.jar to the class path or, with java -jar, to the directory of the program's jar"
-                                .formatted(section, BY_SECTION.get(section)));
+                .map(section -> advice(section, "tamada-dcs-" + BY_SECTION.get(section)));
+    }
+
+    /// Says what to install if there is no backend at all.
+    public static String missingAny() {
+        return "no DCS backend is installed; " + remedy("tamada-dcs-NAME");
+    }
+
+    private static String advice(String section, String artifact) {
+        String backend = "the backend for the section '%s' ".formatted(section);
+        return versionOf(artifact)
+                .or(() -> AdjacentBackends.versionOf(artifact))
+                .filter(version -> !version.equals(ownVersion()))
+                .map(version ->
+                        backend
+                                + "has version %s, but Tamada has %s; remove it, and %s"
+                                        .formatted(version, ownVersion(), remedy(artifact)))
+                .orElse(backend + "is not installed; " + remedy(artifact));
+    }
+
+    /// The commands take a standalone jar, and an application that embeds Tamada a dependency.
+    private static String remedy(String artifact) {
+        boolean command =
+                Stream.of("io/tamada/agent/AgentMain.class", "io/tamada/ctl/CtlMain.class")
+                        .anyMatch(main -> loader().getResource(main) != null);
+        return (command
+                        ? "add %s-%s-standalone.jar to the class path or, with java -jar, to the directory of the program's jar"
+                        : "add the dependency io.tamada:%s:%s")
+                .formatted(artifact, ownVersion());
+    }
+
+    private static String ownVersion() {
+        return versionOf("tamada-configuration").orElse("VERSION");
+    }
+
+    private static Optional<String> versionOf(String artifact) {
+        Properties build = new Properties();
+        try (InputStream file =
+                loader().getResourceAsStream(
+                                "META-INF/maven/io.tamada/" + artifact + "/pom.properties")) {
+            if (file != null) {
+                build.load(file);
+            }
+        } catch (IOException _) {
+            // The message then has no version.
+        }
+        return Optional.ofNullable(build.getProperty("version"));
+    }
+
+    private static ClassLoader loader() {
+        return BackendJars.class.getClassLoader();
     }
 }

@@ -15,10 +15,7 @@ import picocli.CommandLine.Option;
         name = "clusters",
         description = "Lists the clusters in the DCS, with the leader and the health of each.",
         footerHeading = "%nExamples:%n",
-        footer = {
-            "  tamadactl clusters",
-            "  tamadactl -d etcd3://10.0.0.1:2379/service clusters -f json"
-        })
+        footer = {"  tamadactl clusters", "  tamadactl -c node.yml clusters -f json"})
 final class ClustersCommand extends CtlCommand {
 
     @Option(

@@ -11,6 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// Creates DCS clients for one backend. Providers are found by `ServiceLoader`, so a jar on the
 /// class path adds a backend.
 ///
+/// ```java
+/// public DistributedConfigStore open(Context context) {
+///     KeyPaths paths = KeyPaths.of(context.namespace(), context.scope(), context.group());
+///     KeyValueStore store = new MyStore(context.settings(), paths);
+///     return new KeyValueDcs(store, context.member(), context.timings().ttl());
+/// }
+/// ```
+///
 /// An implementation needs a public no-argument constructor and an entry in `META-INF/services`. A
 /// module must also declare it with `provides`.
 public interface DcsProvider {

@@ -68,6 +68,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// The contract tests for every [DistributedConfigStore]. A backend's test extends this class and
 /// supplies a [DcsHarness].
 ///
+/// ```java
+/// class MyStoreTest extends DcsContract {
+///     protected DcsHarness newHarness() {
+///         return new MyHarness();
+///     }
+/// }
+/// ```
+///
 /// Most of the run time is spent waiting for leases to expire. Each test has its own cluster, so
 /// those tests run concurrently if `junit.jupiter.execution.parallel.enabled` is set.
 ///

@@ -14,7 +14,6 @@ import io.tamada.client.internal.Results;
 import io.tamada.client.internal.RollingPlan;
 import io.tamada.configuration.ConfigDifference;
 import io.tamada.configuration.DynamicReview;
-import io.tamada.configuration.JavaValues;
 import io.tamada.dcs.config.ConfigMerge;
 import io.tamada.dcs.config.ConfigPlan;
 import io.tamada.dcs.config.ConfigPlan.Kind;
@@ -28,6 +27,8 @@ import io.tamada.ha.limits.UnreadConfig;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.model.internal.Errors;
+import io.tamada.ha.model.internal.SettingValues;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -71,7 +72,12 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
 
     /// @param edit its result may have values such as a duration
     public ConfigPlan plan(ConfigDocument before, UnaryOperator<ConfigDocument> edit) {
-        ConfigDocument after = ConfigDocument.of(JavaValues.plain(edit.apply(before).root()));
+        ConfigDocument after;
+        try {
+            after = edit.apply(before);
+        } catch (SettingValues.Unsupported e) {
+            throw new InvalidRequest(Reason.INVALID_CONFIG, Errors.text(e));
+        }
         return plan(access.dcs().read(), before, after);
     }
 

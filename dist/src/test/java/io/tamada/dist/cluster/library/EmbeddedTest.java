@@ -152,6 +152,59 @@ class EmbeddedTest {
         assertThat(member.postmaster()).isEmpty();
     }
 
+    @Test
+    @Tag("full")
+    void springBootExportsTheMetricsUnderTheirNamesAndLogsTheShutdown() throws Exception {
+        Path scrape = folder.resolve("scrape");
+        Path main =
+                Files.writeString(
+                        folder.resolve("Scraper.java"),
+                        """
+                        import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+                        import io.tamada.node.TamadaNode;
+                        import org.springframework.boot.SpringApplication;
+
+                        void main(String[] arguments) throws Exception {
+                            var context = SpringApplication.run(example.DatabaseApplication.class, arguments);
+                            IO.println("primary at the start: " + context.getBean(TamadaNode.class).status().primary());
+                            var registry = context.getBean(PrometheusMeterRegistry.class);
+                            Executors.newSingleThreadScheduledExecutor().scheduleWithFixedDelay(() -> {
+                                try {
+                                    Files.writeString(Path.of("%s"), registry.scrape());
+                                } catch (IOException e) {
+                                    throw new UncheckedIOException(e);
+                                }
+                            }, 0, 1, TimeUnit.SECONDS);
+                        }
+                        """
+                                .formatted(scrape));
+        Member member =
+                leads(on("raft").members(1).build(), application("spring-boot", main.toString()));
+
+        Eventually.await(
+                "Micrometer exports every name of /metrics",
+                () ->
+                        Files.exists(scrape)
+                                && metricNames(Files.readString(scrape))
+                                        .containsAll(
+                                                metricNames(member.rest().get("/metrics").body())));
+        assertThat(metricNames(Files.readString(scrape))).contains("patroni_xlog_location");
+        assertThat(member.log()).contains("primary at the start: true");
+
+        int before = member.log().length();
+        member.stop();
+        assertThat(member.log().substring(before))
+                .containsPattern("INFO .* io\\.tamada\\.ha.*(lease|leader)");
+    }
+
+    private static List<String> metricNames(String exposition) {
+        return exposition
+                .lines()
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .map(line -> line.split("[{ ]", 2)[0])
+                .toList();
+    }
+
     private static Member leads(Cluster cluster, Software application) throws IOException {
         Member member = cluster.members().getFirst();
         member.start(application);

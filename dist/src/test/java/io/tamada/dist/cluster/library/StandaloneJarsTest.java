@@ -78,9 +78,10 @@ class StandaloneJarsTest {
                         command("ctl", "java -jar tamada-ctl-cli-*-standalone.jar"));
         member.start(software);
         member.awaitAgentExit();
-        assertThat(member.log()).contains("tamada-dcs-raft-VERSION-standalone.jar");
+        assertThat(member.log())
+                .contains("tamada-dcs-raft-" + ProductVersion.OWN + "-standalone.jar");
         assertThat(software.control(member, "", "list").err())
-                .contains("tamada-dcs-raft-VERSION-standalone.jar");
+                .contains("tamada-dcs-raft-" + ProductVersion.OWN + "-standalone.jar");
     }
 
     @Test

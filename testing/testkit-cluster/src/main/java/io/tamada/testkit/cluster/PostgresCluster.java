@@ -2,11 +2,13 @@ package io.tamada.testkit.cluster;
 
 import io.tamada.client.ClusterClient;
 import io.tamada.ha.dcs.DcsProviders;
+import io.tamada.ha.model.ConfigDocument;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -27,9 +29,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// }
 /// ```
 ///
-/// With a static field, all tests of a class and its nested classes share one cluster. Each method
-/// that configures a cluster returns a new one. The cluster prints nothing; see [Member#logs()]. If
-/// the tests run as root, the members run as `nobody`.
+/// With a static field, all tests of a class and its nested classes share one cluster; see also
+/// [#shared()]. Each method that configures a cluster returns a new one. The cluster prints
+/// nothing; see [Member#logs()]. If the tests run as root, the members run as `nobody`.
 public final class PostgresCluster implements BeforeAllCallback, AfterAllCallback, AutoCloseable {
 
     /// The name of the superuser.
@@ -42,13 +44,19 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
     static final String APPLICATION = "app";
 
     private final ClusterOptions options;
+    private final boolean shared;
     private volatile @Nullable RunningCluster running;
 
     /// The ID of the test class for which JUnit started the cluster.
     private volatile @Nullable String owner;
 
-    private PostgresCluster(ClusterOptions options) {
+    private PostgresCluster(ClusterOptions options, boolean shared) {
         this.options = options;
+        this.shared = shared;
+    }
+
+    private PostgresCluster with(ClusterOptions changed) {
+        return new PostgresCluster(changed, shared);
     }
 
     /// Returns a cluster with one synchronous standby, the default. A failover loses no
@@ -59,17 +67,17 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
         if (size < 1 || size > 9) {
             throw new IllegalArgumentException("size is " + size + "; expected 1 to 9");
         }
-        return new PostgresCluster(ClusterOptions.of(size));
+        return new PostgresCluster(ClusterOptions.of(size), false);
     }
 
     /// Returns such a cluster with asynchronous replication. A failover can lose the last commits.
     public PostgresCluster asynchronous() {
-        return new PostgresCluster(options.withMode("off"));
+        return with(options.withMode("off"));
     }
 
     /// Returns such a cluster with quorum commit, in which a commit waits for any one standby.
     public PostgresCluster synchronous() {
-        return new PostgresCluster(options.withMode("quorum"));
+        return with(options.withMode("quorum"));
     }
 
     /// Returns such a cluster with this PostgreSQL parameter on all members. The start fails if the
@@ -77,7 +85,13 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
     ///
     /// @param value as in `postgresql.conf`, without quotes
     public PostgresCluster withParameter(String name, Object value) {
-        return new PostgresCluster(options.withParameter(name, value.toString()));
+        Object plain =
+                ConfigDocument.of(Map.of("parameters", Map.of(name, value))).at("parameters", name);
+        if (plain instanceof List || plain instanceof Map) {
+            throw new IllegalArgumentException(
+                    name + ": a parameter has one value; give it as in postgresql.conf");
+        }
+        return with(options.withParameter(name, String.valueOf(plain)));
     }
 
     /// Returns such a cluster that runs this script with `psql` when it is created, after the
@@ -87,12 +101,12 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
     ///
     /// @param resource a file in UTF-8 on the class path, such as `db/schema.sql`
     public PostgresCluster withInitScript(String resource) {
-        return new PostgresCluster(options.withScript(new InitScript(resource, true)));
+        return with(options.withScript(new InitScript(resource, true)));
     }
 
     /// Like [#withInitScript(String)], for a file that is not on the class path.
     public PostgresCluster withInitScript(Path file) {
-        return new PostgresCluster(options.withScript(new InitScript(file.toString(), false)));
+        return with(options.withScript(new InitScript(file.toString(), false)));
     }
 
     /// Returns such a cluster that runs the PostgreSQL executables in this directory. The default
@@ -100,14 +114,26 @@ public final class PostgresCluster implements BeforeAllCallback, AfterAllCallbac
     ///
     /// @param directory such as `/usr/lib/postgresql/17/bin`
     public PostgresCluster withBinaries(Path directory) {
-        return new PostgresCluster(options.withBinaries(directory));
+        return with(options.withBinaries(directory));
+    }
+
+    /// Returns such a cluster that runs from the first test class that registers it until all tests
+    /// have ended. Spring needs this, because it reuses a context, with its URL, in later classes.
+    public PostgresCluster shared() {
+        return new PostgresCluster(options, true);
     }
 
     @Override
-    public void beforeAll(ExtensionContext context) {
-        // JUnit also calls the extensions of a class for each of its nested classes.
-        if (owner == null) {
-            start();
+    public synchronized void beforeAll(ExtensionContext context) {
+        // It already runs for a nested class, if it is shared, or if the test has started it.
+        if (running != null) {
+            return;
+        }
+        start();
+        if (shared) {
+            // JUnit closes the values of this store at the end of the run.
+            context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).put(this, this);
+        } else {
             owner = context.getUniqueId();
         }
     }
