@@ -1,8 +1,9 @@
 /// A member's REST API (health checks, control, status and metrics) and the HTTP client for
 /// requests between members.
 // The other modules are built later, so the compiler does not know them yet.
+// Open, because Gson binds its records to JSON.
 @SuppressWarnings("module")
-module io.tamada.rest {
+open module io.tamada.rest {
     requires io.tamada.dcs;
     requires java.net.http;
     requires transitive io.tamada.ha;
