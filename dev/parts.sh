@@ -19,6 +19,7 @@ part releases           full  host       dev/release/build-earlier
 part package            full  host       as_root dev/test/package getting-started two-members local-dcs agent-upgrade
 part first-year         full  host       as_root dev/test/package first-year existing-server
 part ansible            full  host       as_root dev/test/package ansible
+part chores             full  host       as_root dev/test/package chores
 part image              full  host       as_root dev/test/image
 part kubernetes         full  host       as_root dev/test/kubernetes/test
 part power-loss         full  host       dev/test/power-loss

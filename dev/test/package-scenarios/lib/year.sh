@@ -205,12 +205,12 @@ retire_host() {
 }
 
 patch_host() {
-    block operations 'Patch the hosts' | sed "s/node1/node$1/; s/systemctl reboot/systemctl --no-block reboot/" |
-        if [ "$1" = "$(primary)" ]; then cat; else grep -v "only on the leader"; fi | run "$1"
+    block operations 'Patch the hosts' | sed "s/node1/node$1/; s/systemctl reboot/systemctl --no-block reboot/" | run "$1"
     wait "${supervisors[$1]}" || true
     # The others must manage without it, and a real host would not boot on their CPUs.
     writes_go_on
     boot "$1"
+    block operations 'Patch the hosts' 2 | sed "s/node1/node$1/" | run "$1"
     eventually is_healthy
     address_follows
 }

@@ -1,0 +1,162 @@
+# shellcheck shell=bash disable=SC2016,SC2034,SC2154 # sourced by dev/test/package-hosts, which shares the variables
+# A year's work on one cluster, with one playbook for each chore, under a writer. No commit is lost, and no agent raises an alarm.
+. dev/test/package-scenarios/lib/playbooks.sh
+
+# The journal of a host outlives its reboots, and its agent logs every alarm that it raises.
+no_alarm_was_raised() {
+    local host
+    for host in "${members[@]}"; do
+        on "$host" journalctl --no-pager --unit tamada >"$work/journal"
+        grep -q 'I am (node' "$work/journal" || fail "the journal of node$host has no log of the agent"
+        ! grep 'ALARM' "$work/journal" || fail "node$host has raised these alarms"
+    done
+}
+
+# chore COMMAND...
+chore() {
+    step "$@"
+    no_alarm_was_raised
+}
+
+# last_backup HOST: prints the time in the metric file, as the node exporter would read it.
+last_backup() {
+    on "$1" runuser -u nobody -- sed -n 's/^tamada_last_backup_timestamp_seconds{scope="demo"} //p' /var/lib/prometheus/node-exporter/tamada-backup.prom
+}
+
+has_backups() { run "${members[0]}" postgres <<<"[ \"\$(pgbackrest info | grep -c ' backup: ')\" = $1 ]"; }
+
+set_up_backups() {
+    local host began=$EPOCHSECONDS
+    succeeds 'Set up backups'
+    has_backups 1
+    for host in "${members[@]}"; do
+        on "$host" systemctl --quiet is-active tamada-backup.timer || fail "node$host has no backup timer"
+        [ "$(last_backup "$host")" -ge "$began" ] || fail "node$host does not report the first backup"
+    done
+}
+
+# What the timers do at night. Only the primary takes a backup.
+nightly_backup() {
+    local host began=$EPOCHSECONDS
+    for host in "${members[@]}"; do
+        on "$host" systemctl start tamada-backup.service
+    done
+    has_backups 2
+    [ "$(last_backup "$(primary)")" -ge "$began" ] || fail "the primary does not report its backup"
+}
+
+drain_by_hand() {
+    local host other
+    host=$(primary)
+    other=$(in_order | head -n 1)
+    run "$other" <<<"tamadactl tag demo node$host rack=7 --force; tamadactl drain demo node$host --force"
+    [ "$(primary)" != "$host" ] || fail "the drained member leads"
+    run "$other" <<<"! tamadactl drain demo node$(primary) --force"
+    on "$host" systemctl stop tamada
+    # Longer than any alarm for an absent member or voter waits.
+    eventually has_acknowledged $(($(wc -l <"$acknowledged") + 500))
+    on "$other" tamadactl list >"$work/list"
+    grep -q "node$host.*drained" "$work/list" || fail "list does not say drained: $(<"$work/list")"
+    ! grep ALARM "$work/list" || fail "list shows an alarm"
+    on "$host" systemctl start tamada
+    run "$other" <<<"tamadactl undrain demo node$host --force; tamadactl list | grep 'rack: 7'; tamadactl tag demo node$host --unset rack --force"
+}
+
+patch_hosts() {
+    local host began=$EPOCHSECONDS
+    succeeds 'Patch and reboot'
+    for host in "${members[@]}"; do
+        [ "$(on "$host" ps -o etimes= 1)" -le $((EPOCHSECONDS - began)) ] || fail "node$host was not rebooted"
+    done
+    run "${members[0]}" <<<'! tamadactl show-config | grep member_tags'
+}
+
+# Prints the serial numbers of the certificates that PostgreSQL and the REST API of every member present.
+serials() {
+    local host
+    for host in "${members[@]}"; do
+        on "$proxy" sh -c "for port in '5432 -starttls postgres' 8008; do
+            openssl s_client -connect 10.0.0.$host:\$port </dev/null 2>/dev/null | openssl x509 -noout -serial || exit; done"
+    done
+}
+
+# renews [OPTIONS]: under a client that connects to each member in turn, and verifies it with the CAs in /trusted.crt.
+renews() {
+    serials >"$work/serials"
+    : >"$control/refused"
+    on "$proxy" systemd-run --quiet --collect --unit=verifier bash -c 'while sleep 0.3; do for host in $(</members); do
+        psql -XAtq "host=10.0.0.$host user=writer password=writer dbname=postgres sslmode=verify-full sslrootcert=/trusted.crt" -c "SELECT 1" >/dev/null 2>>/refused
+        curl --silent --show-error --cacert /trusted.crt "https://10.0.0.$host:8008/liveness" >/dev/null 2>>/refused; done; done'
+    succeeds 'Renew the certificates' "${1:-}"
+    on "$proxy" systemctl stop verifier
+    [ ! -s "$control/refused" ] || fail "connections have failed: $(head "$control/refused")"
+    serials >"$work/renewed"
+    ! grep -Fxf "$work/serials" "$work/renewed" || fail "these certificates are still in use"
+}
+
+renew_certificates() {
+    cp "$control/root/ca/ca.crt" "$control/trusted.crt"
+    renews
+}
+
+change_authority() {
+    run "$proxy" <<<'tamada --generate-members /root/next 10.0.0.1 10.0.0.2 10.0.0.3; cat /root/next/ca.crt >>/trusted.crt'
+    renews '-e tamada_certificates=/root/next'
+    cp "$control"/root/next/ca.{crt,key} "$control/root/ca/"
+    cmp "$control/root/ca/ca.crt" "$work/host1/etc/tamada/ca.crt" || fail "node1 does not trust only the new CA"
+}
+
+rotate_passwords() {
+    local raft rest old=$password
+    raft=$(setting .raft.password) rest=$(setting .restapi.authentication.password)
+    setting '.. | .password? // empty' >"$work/old-passwords"
+    succeeds 'Rotate the passwords'
+    password=$(setting .postgresql.authentication.superuser.password)
+    ! grep -rlFf "$work/old-passwords" "$work"/host[1-3]/etc/tamada || fail "these files have an old password"
+    [ "$(setting '.. | .password? // empty' | sort -u | wc -l)" = 5 ] || fail "the five passwords are not all different"
+    grep -q '^# ' "$work/host1/etc/tamada/node.yml" || fail "the file has lost its comments"
+    ! password=$old sql "$any_primary" 'SELECT 1' 2>/dev/null || fail "the superuser's old password works"
+    run 1 <<<"! PATRONI_CTL_USERNAME=operator PATRONI_CTL_PASSWORD=$rest tamadactl reload demo --force"
+    run 1 <<<"! PATRONI_RAFT_PASSWORD=$raft tamadactl show-config"
+}
+
+# The page's command removes node2, which is made the leader first.
+replace_host() {
+    provide 4
+    sed -i '/node3:/a\    node4: {ansible_host: 10.0.0.4}' "$control/root/inventory.yml"
+    use_members 1 2 3 4
+    succeeds 'Install, or add a host'
+    on 4 systemctl --quiet is-active tamada-backup.timer || fail "node4 has no backup timer"
+    run 1 <<<'tamadactl switchover demo --candidate node2 --force'
+    eventually is_healthy
+    succeeds 'Remove a host'
+    no_alarm_was_raised
+    use_members 1 3 4
+    sed -i '/node2:/d' "$control/root/inventory.yml"
+    cut_power 2
+    ! grep -l 10.0.0.2:2222 "$work"/host[134]/etc/tamada/node.yml || fail "these files name the removed voter"
+    run 1 <<<'! { tamadactl show-config; tamadactl list; tamadactl doctor; } | grep -e node2 -e partner_addrs'
+}
+
+restore() {
+    make_mistake
+    succeeds Restore
+    cp "$work/before-target" "$acknowledged"
+}
+
+succeeds 'Install, or add a host'
+password=$(setting .postgresql.authentication.superuser.password)
+start_writer
+no_alarm_was_raised
+
+chore set_up_backups
+chore drain_by_hand
+chore patch_hosts
+chore renew_certificates
+chore change_authority
+chore rotate_passwords
+chore nightly_backup
+chore replace_host
+chore restore
+nothing_is_disclosed
+say "All $(wc -l <"$work/promised") rows that were acknowledged and not restored away are there, and no alarm was raised"
