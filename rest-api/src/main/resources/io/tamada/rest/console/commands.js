@@ -2,12 +2,14 @@
 
 import { ask, command } from "./api.js";
 import { editConfig } from "./config-editor.js";
-import { Dialog, field, input } from "./dialogs.js";
+import { Dialog, field, input, paragraph } from "./dialogs.js";
 import { bytes, SEVERITY_COLORS, when } from "./format.js";
 import { make } from "./page.js";
 
 const of = (name, action) => `/members/${encodeURIComponent(name)}/${action}`;
 const timestamp = control => control.value ? new Date(control.value).toISOString() : undefined;
+
+const tagValue = text => text === "" ? null : /^(true|false|0|-?[1-9]\d{0,8})$/.test(text) ? JSON.parse(text) : text;
 
 const effect = ({ severity, message, scheduled_at: at }) =>
   make("p", { class: SEVERITY_COLORS[severity] }, message, at && make("small", {}, `Scheduled for ${when(at)}`));
@@ -19,8 +21,7 @@ const hasNewEffect = (plan, confirmed) =>
 export function commands(state, done) {
   // form: takes the plan, and returns the dialog's `fields`, its `goText` and the function that will `send` the command. It may
   // add a `title`, a `check` of the fields, `danger`, and the condition under which the result `holds`.
-  function planned(title, query, form) {
-    const dialog = new Dialog(title, done);
+  function planned(title, query, form, dialog = new Dialog(title, done)) {
     const readPlan = () => ask(`/plan?${new URLSearchParams(query)}`);
 
     function present(plan, asked = form(plan)) {
@@ -43,7 +44,7 @@ export function commands(state, done) {
       });
     }
 
-    dialog.wait(async () => present(await readPlan()));
+    return dialog.wait(async () => present(await readPlan()));
   }
 
   function choices(plan, chosen) {
@@ -114,6 +115,23 @@ export function commands(state, done) {
         send: () => command(of(name, "reinitialize"), "POST", { from_leader: fromLeader.checked }),
       };
     }),
+
+    drain: ({ name }) => planned(`Drain ${name}`, { action: "drain", member: name }, () =>
+      ({ goText: "Drain", send: () => command(of(name, "drain"), "POST", {}) })),
+
+    undrain: ({ name }) => planned(`Undrain ${name}`, { action: "undrain", member: name }, () =>
+      ({ goText: "Undrain", send: () => command(of(name, "undrain"), "POST", {}) })),
+
+    // The plan depends on the tag, so the dialog asks for that first.
+    tag({ name }) {
+      const dialog = new Dialog(`Tag ${name}`, done), tag = input("text", { spellcheck: "false" }), value = input("text", { spellcheck: "false" });
+      const go = async () => {
+        const tags = { [tag.value]: tagValue(value.value) };
+        await planned(`Tag ${name}`, { action: "tag", member: name, tags: JSON.stringify(tags) }, plan =>
+          ({ fields: plan.steps.map(paragraph), goText: "Change the tag", send: () => command(of(name, "tags"), "PATCH", tags) }), dialog);
+      };
+      dialog.show({ title: `Tag ${name}`, body: [field("Tag", tag, "For example noloadbalance"), field("Value", value, "Leave empty to remove the tag")], goText: "Review", go });
+    },
 
     remove: member => planned(`Remove ${member}`, { action: "remove_member", member }, plan =>
       ({ goText: "Remove", danger: true, send: () => command(of(plan.leader, "remove-member"), "POST", { member }) })),

@@ -35,17 +35,21 @@ export function showMembers(cluster, lives, self, verdict, actions) {
   // A card moves from one list to the other when the leader changes.
   keepingFocus(() => {
     show("leader", all.filter(([m]) => isLeader(m)).map(card));
-    show("replicas", [...all.filter(([m]) => !isLeader(m)).map(card), ...verdict.missing.map(name => missingCard(name, actions))]);
+    show("replicas", [...all.filter(([m]) => !isLeader(m)).map(card), ...verdict.missing.map(name => missingCard(name, verdict, actions))]);
     $("leader").hidden = !all.some(([m]) => isLeader(m));
   });
 }
 
-function missingCard(name, actions) {
+const isDrained = (name, verdict) => verdict.reasons.some(({ member, code }) => member === name && ["member_drained", "member_away"].includes(code));
+
+function missingCard(name, verdict, actions) {
+  const drained = isDrained(name, verdict);
   return make("li", { class: "member warn missing", "data-key": `missing ${name}`, "data-depth": 1 },
     make("div", { class: "card" },
       make("div", { class: "name" }, make("h3", {}, name)),
-      make("p", { class: "state" }, "missing"),
+      make("p", { class: "state" }, drained ? "drained" : "missing"),
       make("div", { class: "member-actions" },
+        drained ? make("button", { type: "button", "data-key": `undrain ${name}`, "aria-label": `Undrain ${name}`, onclick: () => actions.undrain({ name }) }, "Undrain…") : null,
         make("button", { type: "button", "data-key": `Remove ${name}`, "aria-label": `Remove ${name}`, onclick: () => actions.remove(name) }, "Remove…"))));
 }
 
@@ -56,7 +60,7 @@ function cardOf(member, depth, live, isSelf, verdict, actions) {
   // The critical reasons come first.
   const reasons = verdict.reasons.filter(reason => reason.member === member.name);
   const health = reasons.length ? SEVERITY_COLORS[reasons[0].severity] : "good";
-  const reachable = !reasons.some(reason => reason.code === "member_unreachable");
+  const reachable = !reasons.some(reason => ["member_unreachable", "member_away"].includes(reason.code));
   const card = make("li", { class: `member ${health}${leads ? " leads" : ""}`, "data-key": `member ${member.name}`, "data-depth": Math.min(depth, 4) },
     make("div", { class: "card" },
       make("div", { class: "name" },
@@ -69,6 +73,8 @@ function cardOf(member, depth, live, isSelf, verdict, actions) {
       make("div", { class: "member-actions" },
         leads ? button("Switch over…", actions.switchover) : button("Make leader…", actions.switchover),
         button("Restart…", actions.restart),
+        member.tags?.drained || isDrained(member.name, verdict) ? button("Undrain…", actions.undrain) : button("Drain…", actions.drain),
+        button("Tag…", actions.tag),
         leads ? null : button("Reinitialize…", actions.reinitialize))));
   return card;
 }

@@ -506,6 +506,25 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
+    void aMemberIsDrainedAndTaggedFromHere() throws Exception {
+        page.press("Drain " + host.name());
+        page.confirm("Drain");
+        page.signIn();
+        page.awaitMessage(host.name() + " is drained");
+        page.press("Undrain " + host.name());
+        page.confirm("Undrain");
+        page.awaitMessage(host.name() + " is not drained");
+
+        page.press("Tag " + host.name());
+        browser.type("rack" + ConsolePage.TAB + "7");
+        page.confirm("Review");
+        page.confirm("Change the tag");
+        page.awaitMessage("the tag rack=7");
+        cluster.ctl("tag", host.name(), "--unset", "rack", "--force");
+    }
+
+    @Test
+    @Tag("full")
     void whatIsPlannedIsShownAndCanBeCancelled() throws IOException {
         page.press("Restart " + host.name());
         page.schedule("2099-01-01T12:00");
@@ -725,7 +744,7 @@ class ConsoleTest {
     @Test
     @Tag("full")
     void itCanBeReadByEverybody() throws IOException {
-        assertThat(page.focusOrder(12))
+        assertThat(page.focusOrder(18))
                 .startsWith("Skip to the members", "Switchover…", "Pause…", "Edit configuration…")
                 .contains("Restart " + host.name(), "Reinitialize " + host.name())
                 .doesNotContain("");
