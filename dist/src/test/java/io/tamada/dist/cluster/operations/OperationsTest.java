@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.dist.cluster.fixture.AgentLogs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Procedure;
+import io.tamada.harness.AcknowledgedWrites;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.testkit.internal.Eventually;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -51,6 +53,64 @@ class OperationsTest {
         postgresGetsAnotherMinorVersion();
         agentsAreReplacedWhilePostgresGoesOn();
         AgentLogs.assertNoAlarm(cluster);
+    }
+
+    @Test
+    void aMemberIsTaggedAndDrainedWithoutALostCommit() throws Exception {
+        cluster.configure(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
+        cluster.awaitSynchronousStandby();
+        try (AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members())) {
+            theLeaderIsDrainedAndStopped(writes);
+            aTagTakesAStandbyOutOfReadBalancing();
+            theRestApiDrainsAMemberThatIsThenRemoved();
+            writes.awaitMore(10);
+            assertThat(writes.lost()).isEmpty();
+        }
+    }
+
+    private void theLeaderIsDrainedAndStopped(AcknowledgedWrites writes) throws Exception {
+        if (cluster.awaitPrimary() != node(2)) {
+            cluster.switchOver(cluster.awaitPrimary(), node(2));
+            cluster.awaitHealthy();
+        }
+        Procedure drain = new Procedure("operations.md", "Drain a member");
+        drain.run("tamadactl drain demo node2 --force", node(1));
+        assertThat(cluster.awaitPrimary()).isNotSameAs(node(2));
+        assertThat(cluster.synchronousStandbys()).doesNotContain(node(2));
+        assertThat(node(2).rest().status("/replica")).isEqualTo(503);
+        assertThat(cluster.control("", "drain", cluster.awaitPrimary().name(), "--force").both())
+                .contains("Commits would block");
+
+        node(2).stop();
+        writes.awaitMore(10);
+        assertThat(cluster.ctl("list")).contains("drained").doesNotContain("ALARM", "missing");
+
+        node(2).start();
+        drain.run("tamadactl undrain demo node2 --force", node(1));
+        drain.ends();
+        cluster.awaitHealthy();
+    }
+
+    private void aTagTakesAStandbyOutOfReadBalancing() throws Exception {
+        Procedure tags = new Procedure("operations.md", "Change a member's tags");
+        tags.run("tamadactl tag demo node2 noloadbalance=true --force", node(1));
+        assertThat(node(2).rest().status("/replica")).isEqualTo(503);
+        tags.run("tamadactl tag demo node2 --unset noloadbalance --force", node(1));
+        tags.ends();
+        Eventually.await("reads", PATIENCE, () -> node(2).rest().status("/replica") == 200);
+    }
+
+    private void theRestApiDrainsAMemberThatIsThenRemoved() throws Exception {
+        Member leader = cluster.awaitPrimary();
+        String query = "?action=drain&member=" + leader.name();
+        String basis = node(2).rest().json("/plan" + query).at("basis").text();
+        String path = "/members/" + leader.name() + "/drain" + query + "&basis=" + basis;
+        assertThat(node(2).rest().post(path, Map.of()).body()).contains("is drained");
+        assertThat(cluster.awaitPrimary()).isNotSameAs(leader);
+
+        leader.stop();
+        cluster.ctl("remove-member", leader.name(), "--force");
+        assertThat(cluster.ctl("show-config")).doesNotContain("member_tags");
     }
 
     private Member node(int number) {
