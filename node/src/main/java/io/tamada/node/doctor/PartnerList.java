@@ -6,16 +6,17 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Compares `raft.partner_addrs` with the voters that the embedded DCS has now. A running agent
+/// Compares `partner_addrs` with the voters that the embedded DCS has now. A running agent
 /// learns of the others by itself, so nothing else shows that the list is out of date.
 final class PartnerList {
 
     private PartnerList() {}
 
+    /// @param section the name of the DCS section
     /// @param own this member's address; null if it is not a voter
     /// @param voters empty if they are unknown
     static Optional<Finding> check(
-            List<String> partners, @Nullable String own, List<String> voters) {
+            String section, List<String> partners, @Nullable String own, List<String> voters) {
         List<String> gone = without(partners, voters, own);
         List<String> added = without(voters, partners, own);
         if (voters.isEmpty() || (gone.isEmpty() && added.isEmpty())) {
@@ -26,8 +27,8 @@ final class PartnerList {
         added.forEach(address -> differences.add("the voter " + address + " is missing"));
         return Optional.of(
                 Topic.STORE.warning(
-                        "raft.partner_addrs is out of date: " + String.join(", and ", differences),
-                        "tamadactl, and an agent that has lost its Raft data, look for the DCS only at these addresses",
+                        section + ".partner_addrs is out of date: " + String.join(", and ", differences),
+                        "tamadactl, and an agent that has lost its copy of the DCS, look for it only at these addresses",
                         "set it to %s and reload, unless a host is being added or removed now"
                                 .formatted(without(voters, List.of(), own))));
     }

@@ -57,6 +57,7 @@ final class StoreCheck implements Check {
                                                 "correct it with tamadactl edit-config")));
                 found.addAll(ignoredKeys(view));
                 PartnerList.check(
+                                context.local().storeSection(),
                                 context.local().storePeers(),
                                 context.text(context.local().storeSection(), "self_addr"),
                                 probe.voters())
