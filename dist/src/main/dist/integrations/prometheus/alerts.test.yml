@@ -177,13 +177,13 @@ tests:
               description: 'Run `tamadactl list demo` for the remedy, and look up the code in Troubleshooting.'
               runbook_url: file:///opt/tamada/docs/monitoring.md#memberneedshelp
   - name: the newest backup of any member counts
-    interval: 5m
+    interval: 1m
     input_series:
-      - {series: 'tamada_last_backup_timestamp_seconds{scope="demo", instance="a:9100"}', values: '0x900'}
-      - {series: 'tamada_last_backup_timestamp_seconds{scope="demo", instance="b:9100"}', values: '86400x900'}
+      - {series: 'tamada_last_backup_timestamp_seconds{scope="demo", instance="a:9100"}', values: '-200000x30'}
+      - {series: 'tamada_last_backup_timestamp_seconds{scope="demo", instance="b:9100"}', values: '-172000x30'}
     alert_rule_test:
-      - {eval_time: 71h, alertname: BackupTooOld, exp_alerts: []}
-      - eval_time: 73h
+      - {eval_time: 20m, alertname: BackupTooOld, exp_alerts: []}
+      - eval_time: 26m
         alertname: BackupTooOld
         exp_alerts:
           - exp_labels: {severity: critical, scope: demo}
