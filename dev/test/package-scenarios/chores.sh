@@ -100,9 +100,9 @@ renew_certificates() {
 }
 
 change_authority() {
-    run "$proxy" <<<'tamada --generate-members /root/next 10.0.0.1 10.0.0.2 10.0.0.3; cat /root/next/ca.crt >>/trusted.crt'
-    renews '-e tamada_certificates=/root/next'
-    cp "$control"/root/next/ca.{crt,key} "$control/root/ca/"
+    run "$proxy" <<<'tamada --generate-members /next 10.0.0.1 10.0.0.2 10.0.0.3; cat /next/ca.crt >>/trusted.crt'
+    renews '-e tamada_certificates=/next'
+    cp "$control"/next/ca.{crt,key} "$control/root/ca/"
     cmp "$control/root/ca/ca.crt" "$work/host1/etc/tamada/ca.crt" || fail "node1 does not trust only the new CA"
 }
 
