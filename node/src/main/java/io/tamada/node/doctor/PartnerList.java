@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Compares `partner_addrs` with the voters that the embedded DCS has now. A running agent
-/// learns of the others by itself, so nothing else shows that the list is out of date.
+/// Compares `partner_addrs` with the voters that the embedded DCS has now. A running agent learns
+/// of the others by itself, so nothing else shows that the list is out of date.
 final class PartnerList {
 
     private PartnerList() {}
@@ -27,7 +27,9 @@ final class PartnerList {
         added.forEach(address -> differences.add("the voter " + address + " is missing"));
         return Optional.of(
                 Topic.STORE.warning(
-                        section + ".partner_addrs is out of date: " + String.join(", and ", differences),
+                        section
+                                + ".partner_addrs is out of date: "
+                                + String.join(", and ", differences),
                         "tamadactl, and an agent that has lost its copy of the DCS, look for it only at these addresses",
                         "set it to %s and reload, unless a host is being added or removed now"
                                 .formatted(without(voters, List.of(), own))));
