@@ -58,7 +58,8 @@ public final class Operations {
     /// Gives the context of a call once it has found the cluster.
     private final Supplier<ClusterAccess> calls;
 
-    /// For the servers and keys of the DCS, which can be there without a cluster.
+    /// For what needs no cluster, such as the servers of the DCS, or looks for it in its own first
+    /// read.
     private final Supplier<ClusterAccess> dcsCalls;
 
     private final boolean shown;
@@ -171,7 +172,7 @@ public final class Operations {
     /// synchronous replication or is overridden on a further member.
     public Operation<ConfigCheck> editConfig(
             UnaryOperator<ConfigDocument> change, ConfigTrial trial) {
-        ClusterAccess access = calls.get();
+        ClusterAccess access = dcsCalls.get();
         ConfigEdit edit = new ConfigEdit(access, trial);
         ConfigPlan plan = edit.prepare(change);
         return new Operation<>(access, edit.check(plan), () -> edit.store(plan));

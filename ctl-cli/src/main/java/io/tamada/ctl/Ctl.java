@@ -227,6 +227,13 @@ public final class Ctl implements AutoCloseable {
         return openGroup(name, group, NO_PREFIX);
     }
 
+    /// Like [#openGroup], without reading the DCS. It is for a command whose first call finds out
+    /// whether the cluster exists.
+    public ClusterClient openGroupUnchecked(@Nullable String name, @Nullable Integer group) {
+        opened.add(client(name, group, lines(NO_PREFIX)).open());
+        return opened.getLast();
+    }
+
     /// Reads a cluster, and says so if the agents are the source.
     ///
     /// @param forPeople false if standard output has a format for programs

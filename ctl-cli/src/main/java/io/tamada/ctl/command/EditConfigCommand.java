@@ -124,7 +124,7 @@ final class EditConfigCommand extends CtlCommand {
         boolean edits =
                 apply != null || replace != null || !settings.isEmpty() || !parameters.isEmpty();
         requireOneAction(edits);
-        ClusterClient target = ctl.openGroup(cluster, group);
+        ClusterClient target = ctl.openGroupUnchecked(cluster, group);
         if (history) {
             console().print(ConfigText.history(target.configHistory(), ctl.host().zone()));
             return Outcome.DONE;

@@ -67,18 +67,26 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
     ///
     /// @throws InvalidRequest if the plan is a refusal
     public ConfigPlan prepare(UnaryOperator<ConfigDocument> edit) {
-        return storable(plan(stored(access.dcs().read()).value(), edit));
+        GroupView group = access.dcs().read();
+        access.dcs().requireCluster();
+        return storable(plan(group, stored(group).value(), edit));
     }
 
     /// @param edit its result may have values such as a duration
     public ConfigPlan plan(ConfigDocument before, UnaryOperator<ConfigDocument> edit) {
+        return plan(access.dcs().read(), before, edit);
+    }
+
+    private ConfigPlan plan(
+            GroupView group, ConfigDocument before, UnaryOperator<ConfigDocument> edit) {
         ConfigDocument after;
         try {
             after = edit.apply(before);
         } catch (SettingValues.Unsupported e) {
             throw new InvalidRequest(Reason.INVALID_CONFIG, Errors.text(e));
         }
-        return plan(access.dcs().read(), before, after);
+        // The user may have been in an editor, and the trial needs the present members.
+        return plan(trial == ConfigTrial.NONE ? group : access.dcs().read(), before, after);
     }
 
     private ConfigPlan plan(GroupView group, ConfigDocument before, ConfigDocument after) {
