@@ -94,6 +94,8 @@ class MissingClusterTest {
                         true,
                         int.class,
                         1,
+                        Map.class,
+                        Map.of("nofailover", true),
                         String.class,
                         "pg1",
                         ConfigTrial.class,
