@@ -175,6 +175,7 @@ class ClientCallsTest {
 
         assertThat(seen.toString()).contains("pg0 (leader, running)", "pg1 (replica, streaming)");
         assertThat(client.diagnose(seen).toString()).contains("of 2 members healthy");
+        assertThat(client.explain(seen, seen.members()).kindsOfChanges()).isEmpty();
         assertThat(
                         List.<Object>of(
                                 seen,
