@@ -63,8 +63,19 @@ public final class SwitchoverRules {
             return clear(d, key, wrong);
         }
         SyncWait sync = SyncWait.of(d, view, request);
+        if (sync != null && request.isScheduled()) {
+            return unschedule(d, sync.request());
+        }
         if (sync != null) {
-            return sync.decide(key, mine);
+            return switch (sync.advance(mine)) {
+                case SuccessionRules.Answer.Ask(Decision question) -> question;
+                case SuccessionRules.Answer.No(String reason) -> clear(d, key, reason);
+                case SuccessionRules.Answer.Yes(var joining) ->
+                        d.pass(
+                                "postponing the switchover until "
+                                        + joining.getFirst()
+                                        + " is a synchronous standby");
+            };
         }
         ReplayWait replay = replayWait(d, view, request);
         List<MemberName> slow = replay == null ? List.of() : replay.slow();
@@ -176,7 +187,7 @@ public final class SwitchoverRules {
 
     /// The other members ignore a request that is not due by their own clocks, so only the leader's
     /// clock may decide.
-    static Decision unschedule(DecisionContext d, Switchover due) {
+    private static Decision unschedule(DecisionContext d, Switchover due) {
         return rewrite(
                 d,
                 Rule.BEGIN_SCHEDULED_SWITCHOVER,

@@ -7,10 +7,9 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
-import io.tamada.ha.model.Versioned;
-import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.questions.sync.AbsentStandbys;
 import io.tamada.ha.policy.rules.DecisionContext;
+import io.tamada.ha.policy.rules.leader.SuccessionRules.Answer;
 import io.tamada.ha.policy.state.RequestState.Joining;
 import io.tamada.ha.policy.state.RequestState.Pending;
 import java.time.Duration;
@@ -56,54 +55,42 @@ record SyncWait(
                 : null;
     }
 
+    /// Returns `Yes` with the member that the leader waits for, or why it gives up.
+    ///
     /// @param mine the primary's position
-    /// @return null while the leader waits
-    @Nullable Decision decide(Versioned<FailoverRequest> key, Lsn mine) {
-        if (request.scheduledAt() != null) {
-            return SwitchoverRules.unschedule(d, request);
-        }
+    Answer advance(Lsn mine) {
         Joining joining = pending.joining();
         if (joining == null) {
-            return begin(key, mine);
+            return begin(mine);
         }
         return d.hasElapsed(pending.sinceNanos(), TIMEOUT)
-                ? SwitchoverRules.clear(
-                        d,
-                        key,
+                ? new Answer.No(
                         "%s did not become a synchronous standby within %d s"
                                 .formatted(joining.name(), TIMEOUT.toSeconds()))
-                : postpone(joining.name());
+                : new Answer.Yes(List.of(joining.name()));
     }
 
     /// The synchronous standbys change only for a member that could be promoted afterwards.
-    private @Nullable Decision begin(Versioned<FailoverRequest> key, Lsn mine) {
+    private Answer begin(Lsn mine) {
         List<MemberName> able =
                 candidates.stream()
                         .filter(member -> AbsentStandbys.mayBeSynchronous(d, view, member))
                         .map(MemberStatus::name)
                         .toList();
         if (able.isEmpty()) {
-            return SwitchoverRules.clear(
-                    d,
-                    key,
+            return new Answer.No(
                     "the tags or the site of %s keep it from being a synchronous standby"
                             .formatted(candidates.getFirst().name()));
         }
-        return switch (SuccessionRules.ask(d, view, request.target(), null, true, mine, null)) {
-            case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.No(String reason) -> SwitchoverRules.clear(d, key, reason);
-            case SuccessionRules.Answer.Yes(List<MemberName> healthy) -> {
-                MemberName best = healthy.stream().filter(able::contains).findFirst().orElse(null);
-                if (best == null) {
-                    yield SwitchoverRules.clear(d, key, "none of " + able + " may be promoted");
-                }
-                d.memory.requests = d.memory.requests.pends(pending.with(new Joining(best, mine)));
-                yield postpone(best);
-            }
-        };
-    }
-
-    private @Nullable Decision postpone(MemberName candidate) {
-        return d.pass("postponing the switchover until " + candidate + " is a synchronous standby");
+        Answer answer = SuccessionRules.ask(d, view, request.target(), null, true, mine, null);
+        if (!(answer instanceof Answer.Yes(List<MemberName> healthy))) {
+            return answer;
+        }
+        MemberName best = healthy.stream().filter(able::contains).findFirst().orElse(null);
+        if (best == null) {
+            return new Answer.No("none of " + able + " may be promoted");
+        }
+        d.memory.requests = d.memory.requests.pends(pending.with(new Joining(best, mine)));
+        return new Answer.Yes(List.of(best));
     }
 }
