@@ -38,6 +38,7 @@ public final class Demo {
     private final TimeSource time = new SystemTime();
     private final Screen screen = new Screen(time);
     private final List<Result> results = new ArrayList<>();
+    private final List<String> slowSteps = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private final Cluster cluster;
     private final Path folder;
@@ -71,10 +72,7 @@ public final class Demo {
         boolean synchronous = quorum || flags.contains("sync");
         Software software = Software.tamada(Path.of(arguments[1]));
         Cluster cluster =
-                new ClusterBuilder(
-                                folder,
-                                software,
-                                Path.of(arguments[2]))
+                new ClusterBuilder(folder, software, Path.of(arguments[2]))
                         .members(Integer.parseInt(arguments[3]))
                         .timings(faults ? Timings.FAST : Timings.TESTS)
                         .dynamic(
@@ -95,8 +93,10 @@ public final class Demo {
                             ? 0
                             : 1);
         }
-        boolean good = new Demo(cluster, folder, software.ctl(), synchronous).run(flags.contains("keep"));
+        Demo demo = new Demo(cluster, folder, software.ctl(), synchronous);
+        boolean good = demo.run(flags.contains("keep") && !flags.contains("check"));
         if (flags.contains("keep") && good) {
+            demo.showConnection();
             Runtime.getRuntime().removeShutdownHook(cleanUp);
         }
         // The exit code reports a failure even without `--check`.
@@ -108,20 +108,27 @@ public final class Demo {
         cluster.close();
     }
 
-    private boolean run(boolean keep) {
+    /// @param allowsSlowSteps whether a long write gap is only a note, and not a failure
+    private boolean run(boolean allowsSlowSteps) {
         try {
-            play(keep);
+            play();
         } catch (StepFailed | IOException | AssertionError e) {
             failures.add(e.getMessage());
             System.out.println(cluster.logs());
         } catch (InterruptedException e) {
             failures.add("interrupted");
         }
+        if (allowsSlowSteps) {
+            slowSteps.forEach(
+                    step -> System.out.println("NOTE: " + step + "; the host may be busy"));
+        } else {
+            failures.addAll(slowSteps);
+        }
         failures.forEach(failure -> System.out.println("FAILED: " + failure));
         return failures.isEmpty();
     }
 
-    private void play(boolean keep) throws IOException, InterruptedException {
+    private void play() throws IOException, InterruptedException {
         long begin = time.nanos();
         screen.title(
                 size
@@ -152,9 +159,6 @@ public final class Demo {
                 switchedOver(writer);
             }
             summary(writer);
-        }
-        if (keep) {
-            showConnection();
         }
     }
 
@@ -277,7 +281,7 @@ public final class Demo {
 
     private void limit(Result result, Duration gapMax) {
         if (result.gap().compareTo(gapMax) > 0) {
-            failures.add(
+            slowSteps.add(
                     result.step()
                             + ": the write gap of "
                             + result.gap().toMillis()
@@ -361,7 +365,9 @@ public final class Demo {
                         + first.postgresPort()
                         + " -U postgres");
         screen.say("web console: " + first.rest().uri("/console/"));
-        screen.say("its login: user %s, password %s".formatted(Account.OPERATOR.user(), Account.OPERATOR.password()));
+        screen.say(
+                "its login: user %s, password %s"
+                        .formatted(Account.OPERATOR.user(), Account.OPERATOR.password()));
         screen.say("%s -c %s list".formatted(tamadactl, first.configuration()));
         screen.say("configuration and logs: " + folder);
         screen.say("to stop it: ./demo --stop " + folder);
