@@ -109,7 +109,7 @@ export const pause = milliseconds => new Promise(resolve => setTimeout(resolve, 
 
 // Sends a command and polls for its result, so that no connection stays open.
 export async function command(path, method, body) {
-  const begun = await ask(path + "?async=true", method, body);
+  const begun = await ask(`${path}${path.includes("?") ? "&" : "?"}async=true`, method, body);
   for (;;) {
     const operation = await ask(`/operations/${begun.operation}`).catch(problem => {
       throw new Error(`The command was accepted, but its result is unknown. ${problem.message}`);

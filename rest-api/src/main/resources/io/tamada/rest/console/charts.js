@@ -71,7 +71,10 @@ export function draw(box, title, samples, series, suffix) {
     cursor.setAttribute("visibility", i === null ? "hidden" : "visible");
     if (i !== null) for (const end of ["x1", "x2"]) cursor.setAttribute(end, x(i));
     output.replaceChildren(...(samples.length ? [make("span", { class: "quiet" }, i === null ? "now" : `${clock(samples[index].at)}, leader ${samples[index].leader ?? "none"}`),
-      ...readings(index).map(([s, reading]) => make("span", { class: `key ${s.colour}` }, reading))] : ["no data yet"]));
+      ...readings(index).map(([s, reading]) => make("span", { class: `key ${s.colour}` }, reading)),
+      // A line keeps its entry in the legend where it has a gap.
+      ...series.filter(s => s.values[index] === null && s.values.some(value => value !== null))
+        .map(s => make("span", { class: `key ${s.colour}` }, `${s.name} –`))] : ["no data yet"]));
   };
   box.replaceChildren(svg);
   box.previousElementSibling.querySelector("output")?.remove();

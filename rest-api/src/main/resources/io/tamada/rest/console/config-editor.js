@@ -17,6 +17,7 @@ export function editConfig(done) {
   function load(original, edited) {
     before = original;
     text.value = JSON.stringify(edited, null, 2);
+    dialog.hasEdits = () => text.value !== JSON.stringify(original, null, 2);
     edit();
   }
 
@@ -64,7 +65,7 @@ export function editConfig(done) {
     }
   }
 
-  dialog.wait(async () => {
+  dialog.load(async () => {
     const stored = await ask("/config");
     load(stored, stored);
   });

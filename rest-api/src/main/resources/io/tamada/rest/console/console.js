@@ -5,8 +5,8 @@ import { draw, lagSeries, walSeries } from "./charts.js";
 import { commands } from "./commands.js";
 import { refreshHistory, showJournal } from "./history.js";
 import { seconds } from "./format.js";
-import { $, say, show } from "./page.js";
-import { removeOutdated } from "./results.js";
+import { $, make, say, show } from "./page.js";
+import { followOutcomes, removeOutdated } from "./results.js";
 import { notices, ownAlarms, showLease, showMembers } from "./topology.js";
 
 const EVERY = 5000, LEASE_EVERY = 1000, CHARTS_EVERY = 10_000;
@@ -94,12 +94,21 @@ function showAll() {
       ...(live.paused ? ["paused: no automatic failover"] : [])].join(" · "));
   say("failover", verdict.message);
   removeOutdated(state);
+  followOutcomes(state);
+  showOtherConsoles(members.filter(m => m.name !== live.name && state.lives[m.name]));
   showAge();
   show("notices", notices(cluster, live, verdict, actions));
   showMembers(cluster, state.lives, live.name, verdict, actions);
   showLease(state.lives[live.leader], state.leaderAt);
   say("pause", live.paused ? "Resume…" : "Pause…");
   showWhose(members.map(m => m.name));
+}
+
+// The links are visible only while this member gives no current state.
+function showOtherConsoles(members) {
+  const links = members.filter(m => /^https?:\/\//.test(m.api_url) && URL.canParse(m.api_url))
+    .map(m => make("a", { href: new URL("console/", m.api_url), "data-key": `console ${m.name}` }, m.name));
+  show("others", links.length ? [make("span", {}, "Other consoles:"), ...links] : []);
 }
 
 function health(kind, text) {

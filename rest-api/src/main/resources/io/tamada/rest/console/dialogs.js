@@ -10,14 +10,41 @@ export class Dialog {
   #onLeave = null;
   #done;
 
+  // Whether closing the dialog would discard what the user has typed.
+  hasEdits = () => false;
+
   // done: is called when the command has ended.
   constructor(title, done) {
     this.#done = done;
     this.#part("cancel").onclick = () => this.#close();
+    // The key is handled as well, because a browser ignores the refusal of a second `cancel` event.
+    this.#box.oncancel = event => this.#askBeforeDiscarding(event);
+    this.#box.onkeydown = event => { if (event.key === "Escape") this.#askBeforeDiscarding(event); };
     this.#box.onclose = () => this.#close();
     document.body.append(this.#box);
     this.#box.showModal();
-    this.show({ title, body: [paragraph("Asking the members…")] });
+    this.#part("title").textContent = title;
+  }
+
+  // Does the work that fills the dialog, and offers to repeat it if it fails.
+  load(work) {
+    const title = this.#part("title").textContent;
+    const attempt = async () => {
+      this.show({ title, body: [paragraph("Asking the members…")] });
+      try {
+        await work();
+      } catch (problem) {
+        this.show({ title, body: [], goText: "Try again", go: attempt });
+        throw problem;
+      }
+    };
+    this.wait(attempt);
+  }
+
+  #askBeforeDiscarding(event) {
+    if (this.#onLeave || !this.hasEdits()) return;
+    event.preventDefault();
+    this.#part("error").textContent = "Discard your changes? Choose Cancel to discard them, or go on editing.";
   }
 
   get isOpen() { return this.#box.isConnected; }
@@ -33,17 +60,22 @@ export class Dialog {
   }
 
   // Replaces the content. Without `go` or `back`, that button is hidden.
-  show({ title, body, goText, go, back, danger }) {
+  show({ title, body, ...buttons }) {
     this.#part("title").textContent = title;
     this.#part("body").replaceChildren(...body);
     this.#part("error").textContent = "";
+    this.offer(buttons);
+    (this.#part("body").querySelector("input, select, textarea") ?? this.#part("cancel")).focus();
+  }
+
+  // Replaces only the buttons.
+  offer({ goText, go, back, danger }) {
     Object.assign(this.#part("back"), { hidden: !back, onclick: back });
     Object.assign(this.#part("go"), { hidden: !go, textContent: go ? goText : "" }).classList.toggle("danger", Boolean(danger));
     this.#part("form").onsubmit = event => {
       event.preventDefault();
       if (go && !this.#part("go").disabled) this.wait(go);
     };
-    (this.#part("body").querySelector("input, select, textarea") ?? this.#part("cancel")).focus();
   }
 
   // Does one piece of work at a time, and shows its failure.
@@ -75,7 +107,7 @@ export class Dialog {
     };
     running(true);
     try {
-      const answer = await send().finally(() => running(false));
+      const answer = await Promise.try(send).finally(() => running(false));
       this.#close();
       report("good", answer);
     } catch (problem) {

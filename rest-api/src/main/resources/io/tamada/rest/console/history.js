@@ -32,10 +32,10 @@ export async function refreshHistory(situation) {
 const note = text => make("li", { class: "quiet", "data-key": "note" }, text);
 
 function item({ from, to, at, kind, reason, timeline_switch: line, steps }) {
-  const names = from !== null && from === to ? to : `${from ?? "unknown"} → ${to ?? "unknown"}`;
+  const names = kind === "abandoned" ? `switchover from ${from}` : from !== null && from === to ? to : `${from ?? "unknown"} → ${to ?? "unknown"}`;
   return make("li", { "data-key": `change ${to} ${at}` },
     make("p", { class: "change" },
-      make("span", { class: `kind ${kind === "failover" ? "warn" : ""}` }, kind[0].toUpperCase() + kind.slice(1)),
+      make("span", { class: `kind ${["failover", "abandoned"].includes(kind) ? "warn" : ""}` }, kind[0].toUpperCase() + kind.slice(1)),
       make("strong", {}, names),
       at && make("time", { datetime: at, title: when(at), class: "quiet" }, `${when(at)}, ${ago(at)}`)),
     make("p", {}, reason),

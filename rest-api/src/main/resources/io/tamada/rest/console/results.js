@@ -1,6 +1,7 @@
 // The results of commands. Each names its command, and disappears by itself.
 
-import { clock } from "./format.js";
+import { ask, orNull } from "./api.js";
+import { clock, when } from "./format.js";
 import { make, show } from "./page.js";
 
 // Milliseconds. A failure stays longer, because it has to be read.
@@ -24,6 +25,61 @@ export function reporter(command, holds = () => true) {
 // Removes the successes that a later state contradicts.
 export function removeOutdated(state) {
   removeIf(result => result.kind === "good" && state.shownAt > result.at && !result.holds(state));
+}
+
+// ---- what ends after its command has returned
+
+// Milliseconds. A state that is requested sooner after an event may not show it yet.
+const SETTLED_AFTER = 2000;
+
+// Each takes a state of the cluster, and returns true when it has reported the end.
+const followers = new Set();
+
+// The scheduled switchover, and the member's time when it was last seen.
+let scheduled = null;
+
+// Reports the end of scheduled switchovers and of clones.
+export function followOutcomes(state) {
+  const current = state.cluster.scheduled_switchover;
+  if (scheduled && !current) followSwitchover(scheduled);
+  scheduled = current ? { ...current, seenAt: Date.parse(state.live.at) } : null;
+  for (const follower of followers) if (follower(state)) followers.delete(follower);
+}
+
+function follow(follower) {
+  const from = Date.now() + SETTLED_AFTER;
+  followers.add(state => state.shownAt > from && follower(state));
+}
+
+function followSwitchover({ at, from, seenAt }) {
+  const report = reporter(`Switchover scheduled for ${when(at)}`);
+  follow(({ live }) => {
+    if (!live.leader) return false;
+    orNull(ask("/leader-changes")).then(history => {
+      const change = history?.changes.findLast(one => Date.parse(one.at) >= seenAt - SETTLED_AFTER);
+      if (change?.kind === "abandoned") report("warn", `It did not take place: ${change.reason}`);
+      else if (live.leader !== from && Date.parse(live.at) < Date.parse(at)) report("warn", `It was dropped, because ${live.leader} has become the leader.`);
+      else if (live.leader !== from) report("info", `${live.leader} is now the leader. ${change?.reason ?? ""}`);
+      else report("warn", history && !history.unavailable.length ? "It was cancelled." : "It is no longer scheduled, and the leader has not changed.");
+    });
+    return true;
+  });
+}
+
+// Shows the progress of a member's clone, until the member replicates again.
+export function followClone(name) {
+  const report = reporter(`Reinitialize ${name}`);
+  let shown;
+  follow(({ cluster, lives }) => {
+    const member = cluster.members.find(m => m.name === name), live = lives[name];
+    const alarm = live?.alarms.find(one => one.severity === "critical");
+    const [kind, text] = !member ? ["bad", `${name} has left the cluster, so the result is unknown.`]
+      : live?.task ? ["info", `${live.task}${live.task_detail ? ` (${live.task_detail})` : ""}…`]
+      : ["streaming", "in archive recovery"].includes(member.state) ? ["good", `${name} was reinitialized, and replicates again.`]
+      : alarm ? ["warn", `${name} is not ready yet: ${alarm.message}`] : ["info", `${name} is ${member.state}…`];
+    if (text !== shown) report(kind, shown = text);
+    return kind === "good" || kind === "bad";
+  });
 }
 
 function removeIf(outdated) {

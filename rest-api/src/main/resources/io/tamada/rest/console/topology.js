@@ -31,11 +31,13 @@ function ordered(members) {
 // lives: the members' /live documents by name. actions: the handlers for a member's buttons.
 export function showMembers(cluster, lives, self, verdict, actions) {
   const all = ordered(cluster.members);
+  // The verdict was read after the list, so a member that has just left can be in both.
+  const missing = verdict.missing.filter(name => !cluster.members.some(m => m.name === name));
   const card = ([member, depth]) => cardOf(member, depth, lives[member.name], member.name === self, verdict, actions);
   // A card moves from one list to the other when the leader changes.
   keepingFocus(() => {
     show("leader", all.filter(([m]) => isLeader(m)).map(card));
-    show("replicas", [...all.filter(([m]) => !isLeader(m)).map(card), ...verdict.missing.map(name => missingCard(name, verdict, actions))]);
+    show("replicas", [...all.filter(([m]) => !isLeader(m)).map(card), ...missing.map(name => missingCard(name, verdict, actions))]);
     $("leader").hidden = !all.some(([m]) => isLeader(m));
   });
 }
@@ -164,7 +166,12 @@ export function notices(cluster, live, verdict, actions) {
         make("small", { class: "consequence" }, title(reason), reason.since && reason.remedy ? `; ${reason.remedy}` : ""))]);
   }
   const planned = cluster.scheduled_switchover;
-  if (planned) add("switchover", "info", `Switchover ${planned.to ? `to ${planned.to} ` : ""}on ${when(planned.at)}`, "Cancel it…", actions.cancelSwitchover);
+  if (planned) {
+    const obstacle = planned.from && live.leader && planned.from !== live.leader ? `will not take place, because ${planned.from} is no longer the leader`
+      : !live.paused ? null : Date.parse(planned.at) < Date.parse(live.at) ? "was missed, because the cluster is paused" : "will not take place while the cluster is paused";
+    add("switchover", obstacle ? "warn" : "info", `Switchover ${planned.to ? `to ${planned.to} ` : ""}on ${when(planned.at)}${obstacle ? ` ${obstacle}` : ""}`,
+      "Cancel it…", actions.cancelSwitchover);
+  }
   for (const member of cluster.members) {
     if (!member.scheduled_restart?.schedule) continue;
     add(`restart ${member.name}`, "info", `Restart of ${member.name} on ${when(member.scheduled_restart.schedule)}`, "Cancel it…", () => actions.cancelRestart(member));

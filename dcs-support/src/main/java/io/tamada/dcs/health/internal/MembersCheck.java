@@ -35,10 +35,7 @@ final class MembersCheck implements ClusterCheck {
                 found.add(
                         noteIf(
                                 (report.isBusy() || cluster.isSettling()) && !facts.isStuck(member),
-                                cluster.seeJournal(
-                                        name,
-                                        HealthReasons.DOWN,
-                                        "PostgreSQL is in state '" + report.state() + "'")));
+                                down(cluster, name, report)));
             }
         }
         for (String name : facts.missing()) {
@@ -124,5 +121,18 @@ final class MembersCheck implements ClusterCheck {
                         .formatted(
                                 Values.shellWord(voter.address()),
                                 Values.shellWord(facts.cluster())));
+    }
+
+    /// In a pause, the agent does not start a stopped server.
+    private static Finding down(ClusterFacts cluster, MemberName name, MemberReport report) {
+        String message = "PostgreSQL is in state '" + report.state() + "'";
+        if (!cluster.facts().settings().paused()
+                || !List.of("stopped", "crashed").contains(report.state())) {
+            return cluster.seeJournal(name, HealthReasons.DOWN, message);
+        }
+        String remedy =
+                "start it with %s, or end the pause with %s"
+                        .formatted(cluster.command("restart", name), cluster.command("resume"));
+        return HealthReasons.DOWN.finding(message, remedy).about(name.value());
     }
 }

@@ -52,8 +52,21 @@ record ConsolePage(WebDriver browser) {
     void schedule(String localTime) throws IOException {
         awaitText("#dialog-body", "Scheduled time");
         browser.run(
-                "document.querySelector('dialog [type=datetime-local]').value = "
-                        + Json.compact(localTime));
+                "const t = document.querySelector('dialog [type=datetime-local]'); t.value = %s; t.dispatchEvent(new Event('change', {bubbles: true}))"
+                        .formatted(Json.compact(localTime)));
+        awaitPlan();
+    }
+
+    void choose(String candidate) throws IOException {
+        browser.run(
+                "const s = document.querySelector('dialog select'); s.value = %s; s.dispatchEvent(new Event('change', {bubbles: true}))"
+                        .formatted(Json.compact(candidate)));
+        awaitPlan();
+    }
+
+    /// Waits until the dialog shows the plan for what is chosen in it.
+    private void awaitPlan() {
+        Eventually.await("the plan", TIMEOUT, () -> text("dialog [aria-busy=true]").equals("null"));
     }
 
     /// Waits until the page has asked for the cluster's state twice more, and so has redrawn it.
@@ -83,6 +96,7 @@ record ConsolePage(WebDriver browser) {
     }
 
     void tabTo(String name) throws IOException {
+        awaitPlan();
         for (int i = 0; i < 40; i++) {
             if (focused().equals(name)) {
                 return;

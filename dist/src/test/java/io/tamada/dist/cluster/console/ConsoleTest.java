@@ -439,7 +439,7 @@ class ConsoleTest {
         browser.run("release()");
         page.awaitText("#results .good", "Switchover from ", "Successfully switched over");
         assertThat(page.value("dialog[open] textarea")).contains("\"ttl\": 77");
-        browser.type(ESCAPE);
+        page.press("Cancel");
         page.awaitText("#history summary", "to " + host);
         browser.run("document.querySelector('#history summary').focus()");
         Eventually.await("the result expires", TIMEOUT, () -> page.text("#results").isEmpty());
