@@ -35,6 +35,17 @@
       <groupId>io.tamada</groupId>
       <artifactId>tamada-testkit-cluster</artifactId>
     </dependency>
+    <!-- The contracts of the test kit use these, which the parent POM gives the scope test. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
