@@ -113,7 +113,8 @@ class ConsoleTest {
                 () ->
                         browser.run("return document.querySelector('#lease').value > 0")
                                 .equals("true"));
-        Eventually.await("the journal is shown", () -> page.text("#journal").contains("lease"));
+        Eventually.await(
+                "the journal is shown", () -> page.text("#journal").contains("leader key"));
         String reason = "switchover from " + before;
         Eventually.await("it says why", () -> page.text("#history li").contains(reason));
         assertThat(page.text("#history li .kind")).isEqualTo("Switchover");
