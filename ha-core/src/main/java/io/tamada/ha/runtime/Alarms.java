@@ -111,15 +111,16 @@ final class Alarms {
                             began,
                             Abridged.text(problem.message()),
                             CLUSTER.matcher(problem.remedy()).replaceAll("$1 " + cluster));
-            alarms.add(anotherLeads(seen) ? alarm.onStandby() : alarm);
+            alarms.add(isStandby(seen) ? alarm.onStandby() : alarm);
         }
         logNotes(alarms);
         logAlarms(alarms, seen);
         return alarms;
     }
 
-    private static boolean anotherLeads(Observation seen) {
-        return seen.anotherLeads(seen.viewOrEmpty());
+    /// A former primary that may still accept writes puts data at risk, so it does not count.
+    private static boolean isStandby(Observation seen) {
+        return seen.anotherLeads(seen.viewOrEmpty()) && !seen.postgres().mayAcceptWrites();
     }
 
     /// Logs a note once, and without its remedy, because nobody needs to act.

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which of a member's findings need a person yet. The others are notes. Used only by the
@@ -18,8 +20,12 @@ final class Urgency {
     /// Hosts that are switched on together start their agents within this time.
     private static final Duration START = Duration.ofMinutes(1);
 
-    /// When each condition began. The time for which its source called it a note is left out.
-    private Map<AlarmCode, Long> began = Map.of();
+    /// For how long each condition was present, less the time for which it was absent. A fault that
+    /// keeps coming back thus uses up its grace too. A note of the source counts as absent.
+    private final Map<AlarmCode, Long> lasted = new HashMap<>();
+
+    private Set<AlarmCode> present = Set.of();
+    private long lastCycle;
 
     private @Nullable Long firstCycle;
     private boolean reachedDcs;
@@ -39,15 +45,10 @@ final class Urgency {
         boolean starting =
                 (!reachedDcs && now - firstCycle < START.toNanos())
                         || hasNote(all, AlarmCode.DCS_AWAITS_PARTNERS);
-        Map<AlarmCode, Long> before = began;
-        began = new HashMap<>();
-        all.stream()
-                .filter(problem -> problem.severity() != Severity.NOTE)
-                .forEach(problem ->
-                        began.put(problem.code(), before.getOrDefault(problem.code(), now)));
+        count(all, now);
         List<Finding> judged =
                 all.stream()
-                        .map(problem -> isInGrace(problem, now, starting) ? note(problem) : problem)
+                        .map(problem -> isInGrace(problem, starting) ? note(problem) : problem)
                         .toList();
         if (hasNote(judged, AlarmCode.DCS_AWAITS_PARTNERS)
                 || hasNote(judged, AlarmCode.DCS_NO_MAJORITY)) {
@@ -60,10 +61,27 @@ final class Urgency {
                 .toList();
     }
 
-    private boolean isInGrace(Finding problem, long now, boolean starting) {
+    private void count(List<Finding> all, long now) {
+        long elapsed = now - lastCycle;
+        // The bound lets a long fault be forgotten soon after its end.
+        lasted.replaceAll((code, nanos) ->
+                Math.clamp(
+                        present.contains(code) ? nanos + elapsed : nanos - elapsed,
+                        0,
+                        2 * code.grace().toNanos()));
+        present =
+                all.stream()
+                        .filter(problem -> problem.severity() != Severity.NOTE)
+                        .map(Finding::code)
+                        .collect(Collectors.toSet());
+        present.forEach(code -> lasted.putIfAbsent(code, 0L));
+        lastCycle = now;
+    }
+
+    private boolean isInGrace(Finding problem, boolean starting) {
         Duration grace = problem.code().grace();
         return grace.isPositive()
-                && (starting || now - began.getOrDefault(problem.code(), now) < grace.toNanos());
+                && (starting || lasted.getOrDefault(problem.code(), 0L) < grace.toNanos());
     }
 
     private static Finding note(Finding problem) {

@@ -42,6 +42,7 @@ class AlarmsTest {
             AlarmCode.DCS_NO_MAJORITY.finding("no majority", "start the voters");
 
     private StoreAnswer store = new StoreAnswer.Silent("no response");
+    private LocalPostgres postgres = new LocalPostgres.NoData(null);
     private final List<String> lines = new ArrayList<>();
     private final Alarms alarms = new Alarms(new RecordingLogger("", lines), "demo");
 
@@ -113,7 +114,28 @@ class AlarmsTest {
                         "WARNING ALARM: no majority; start the voters");
 
         assertThat(severities(31)).isEmpty();
-        assertThat(severities(32, NO_MAJORITY)).containsExactly(Severity.NOTE);
+        assertThat(severities(62, NO_MAJORITY)).containsExactly(Severity.NOTE);
+        assertThat(severities(91, NO_MAJORITY)).containsExactly(Severity.NOTE);
+    }
+
+    @Test
+    void a_fault_that_keeps_coming_back_becomes_an_alarm() {
+        store = new StoreAnswer.Seen(ClusterView.EMPTY);
+        assertThat(severities(0, NO_MAJORITY)).containsExactly(Severity.NOTE);
+        assertThat(severities(20)).isEmpty();
+        assertThat(severities(25, NO_MAJORITY)).containsExactly(Severity.NOTE);
+        assertThat(severities(40, NO_MAJORITY)).containsExactly(Severity.CRITICAL);
+        assertThat(severities(45)).isEmpty();
+        assertThat(severities(50, NO_MAJORITY)).containsExactly(Severity.CRITICAL);
+    }
+
+    @Test
+    void short_interruptions_by_planned_work_do_not_add_up() {
+        store = new StoreAnswer.Seen(ClusterView.EMPTY);
+        for (int second = 0; second < 600; second += 40) {
+            assertThat(severities(second, NO_MAJORITY)).containsExactly(Severity.NOTE);
+            assertThat(severities(second + 20)).isEmpty();
+        }
     }
 
     @Test
@@ -153,6 +175,18 @@ class AlarmsTest {
     }
 
     @Test
+    void a_former_primary_that_may_still_accept_writes_keeps_its_critical_alarm() {
+        store = new StoreAnswer.Seen(ClusterView.builder().leader(MemberName.of("other")).build());
+        Finding stuck = AlarmCode.NO_PROGRESS.finding("the shutdown makes no progress", "");
+
+        postgres = new LocalPostgres.Stopping(null, true);
+        assertThat(severities(0, stuck)).containsExactly(Severity.CRITICAL);
+
+        postgres = new LocalPostgres.Stopping(null, false);
+        assertThat(severities(1, stuck)).containsExactly(Severity.WARNING);
+    }
+
+    @Test
     void a_note_is_not_in_the_fields_that_earlier_releases_read() {
         List<Alarm> all = alarms(0, null, List.of(NO_MAJORITY));
         Map<String, @Nullable Object> published =
@@ -182,7 +216,7 @@ class AlarmsTest {
     }
 
     private List<Alarm> alarms(int second, @Nullable String storageFault, List<Finding> reported) {
-        Observation seen = observation(second, store, storageFault);
+        Observation seen = observation(second, store, postgres, storageFault);
         Step step =
                 new Step(
                         new Decision.Hold(Rule.FOLLOWS, Duration.ZERO),
@@ -193,13 +227,18 @@ class AlarmsTest {
     }
 
     static Observation observation(int second, StoreAnswer store, @Nullable String storageFault) {
+        return observation(second, store, new LocalPostgres.NoData(null), storageFault);
+    }
+
+    private static Observation observation(
+            int second, StoreAnswer store, LocalPostgres postgres, @Nullable String storageFault) {
         return new Observation(
                 MemberSettings.of(MemberName.of("me"), "", ""),
                 ClusterSettings.of(ConfigDocument.EMPTY),
                 ConfigDocument.EMPTY,
                 store,
                 new ScriptedStore().capabilities(),
-                new LocalPostgres.NoData(null),
+                postgres,
                 null,
                 false,
                 TaskView.IDLE,

@@ -72,7 +72,7 @@ export function followClone(name) {
   let shown;
   follow(({ cluster, lives }) => {
     const member = cluster.members.find(m => m.name === name), live = lives[name];
-    const alarm = live?.alarms.find(one => one.severity === "critical");
+    const alarm = live?.alarms[0];
     const [kind, text] = !member ? ["bad", `${name} has left the cluster, so the result is unknown.`]
       : live?.task ? ["info", `${live.task}${live.task_detail ? ` (${live.task_detail})` : ""}…`]
       : ["streaming", "in archive recovery"].includes(member.state) ? ["good", `${name} was reinitialized, and replicates again.`]

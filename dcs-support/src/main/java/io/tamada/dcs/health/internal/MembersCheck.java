@@ -4,6 +4,8 @@ import static io.tamada.dcs.health.internal.ClusterFacts.noteIf;
 
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
@@ -13,9 +15,27 @@ import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.upgrade.UpgradeRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// Every member responds and runs PostgreSQL, and every voter of the embedded DCS is there.
 final class MembersCheck implements ClusterCheck {
+
+    /// The notes that mean that a member is not ready yet. They keep the cluster from being
+    /// healthy, so that a rolling procedure does not go on to the next host. The verdict has
+    /// findings of its own for the other conditions that begin as notes.
+    private static final Set<String> PENDING =
+            Set.of(
+                    "login_refused",
+                    "overloaded",
+                    "standby_refuses_queries",
+                    "archiving_off",
+                    "wal_not_archived",
+                    "logical_decoding_blocked",
+                    "dcs_voter_unreachable",
+                    "dcs_voter_without_data",
+                    "pooler_unreachable",
+                    "pooler_misdirected",
+                    "pooler_paused");
 
     @Override
     public List<Finding> run(ClusterFacts cluster) {
@@ -37,6 +57,10 @@ final class MembersCheck implements ClusterCheck {
                                 (report.isBusy() || cluster.isSettling()) && !facts.isStuck(member),
                                 down(cluster, name, report)));
             }
+            report.alarms().stream()
+                    .filter(MembersCheck::isPending)
+                    .map(note -> AlarmCode.note(note.code(), "").finding(note.message(), ""))
+                    .forEach(note -> found.add(note.about(name.value())));
         }
         for (String name : facts.missing()) {
             if (isDrained(facts, name)) {
@@ -58,6 +82,15 @@ final class MembersCheck implements ClusterCheck {
                     .forEach(voter -> found.add(noteIf(cluster.isSettling(), lost(facts, voter))));
         }
         return found;
+    }
+
+    /// Whether a member's note is one of the verdict's reasons.
+    static boolean isReason(Alarm note) {
+        return isPending(note) || note.is(UpgradeRecord.UNFINISHED);
+    }
+
+    private static boolean isPending(Alarm alarm) {
+        return alarm.isNote() && PENDING.contains(alarm.code());
     }
 
     /// A drained member can hold the leader key after a manual failover, and is needed then.

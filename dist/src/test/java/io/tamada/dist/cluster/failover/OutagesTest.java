@@ -175,7 +175,7 @@ class OutagesTest {
 
         Freezer.freeze(primary.postmaster().orElseThrow());
 
-        awaitExplanation(cluster, "accepts no new connections", "tamadactl failover");
+        awaitExplanation(cluster, "accepts no new connections", "wait up to primary_start_timeout");
         cluster.awaitPrimaryAmong(cluster.membersExcept(primary));
         Verdicts.awaitRecovery(cluster);
     }
