@@ -17,6 +17,7 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
 import io.tamada.pg.source.ExpectedServer;
 import io.tamada.pg.source.LoginRehearsal;
+import io.tamada.pg.sql.LibpqDefaults;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
@@ -182,8 +183,16 @@ final class PeerRehearsal {
             Route route, PeerRoutes.Login login, Own own, MemberStatus member, Peer peer)
             throws InterruptedException {
         RefusedPassword password = Objects.requireNonNull(passwords.get(route));
+        long passwordFile =
+                LibpqDefaults.passwordFileVersion(
+                        route == Route.REWIND
+                                ? own.logins().rewindRole()
+                                : own.logins().settings().replication);
         Object configuration =
-                List.of(own.configuredAt(), own.postgresql().section("authentication"));
+                List.of(
+                        own.configuredAt(),
+                        own.postgresql().section("authentication"),
+                        passwordFile);
         PeerRoutes.Login guarded =
                 server -> password.logIn(peer.name(), configuration, () -> login.run(server));
         boolean cutOff =
@@ -197,6 +206,7 @@ final class PeerRehearsal {
                                 own.postgresql(),
                                 accessVersion,
                                 String.valueOf(member.connUrl()),
+                                passwordFile,
                                 password.generation()),
                         List.of(String.valueOf(report.postmasterStart()), cutOff));
         attempt(peer, route, circumstances, () -> checked(guarded, own, member, peer));

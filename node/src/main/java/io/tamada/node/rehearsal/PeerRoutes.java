@@ -8,6 +8,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.source.ExpectedServer;
 import io.tamada.pg.source.LoginRehearsal;
+import io.tamada.pg.sql.Sql;
 import io.tamada.rest.MemberRelay;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -75,10 +76,10 @@ record PeerRoutes(MemberRelay relay, TimeSource time) {
                     : Result.WRONG_SERVER.because("the server there " + difference);
         } catch (SQLException e) {
             if (LoginRehearsal.isRefusal(e)) {
-                return Result.REFUSED.because(LoginRehearsal.text(e));
+                return Result.REFUSED.because(Sql.problem(e));
             }
             return LoginRehearsal.isUnreachable(e)
-                    ? Result.UNREACHABLE.because(LoginRehearsal.text(e))
+                    ? Result.UNREACHABLE.because(Sql.problem(e))
                     : Rehearsal.PENDING;
         }
     }

@@ -3,14 +3,14 @@ package io.tamada.node.rehearsal;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.sql.PasswordRefusal;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps this member from sending a password again once a server has refused it, because repeated
-/// refusals lock an account under LDAP or a password policy. All members have the same roles, so
-/// one refusal stands for all of them, until the password or the refusing member changes.
+/// Remembers a [PasswordRefusal] of the rehearsals. All members have the same roles, so one refusal
+/// stands for all of them, until the password or the refusing member changes.
 ///
 /// One instance guards one role. It lets one login run at a time.
 final class RefusedPassword {
@@ -23,8 +23,7 @@ final class RefusedPassword {
         @Nullable String run() throws SQLException;
     }
 
-    private record Refusal(
-            MemberName by, Object configuration, SQLException error, Deadline quiet) {}
+    private record Refusal(MemberName by, PasswordRefusal password, Deadline quiet) {}
 
     private final TimeSource time;
     private @Nullable Refusal refusal;
@@ -40,15 +39,19 @@ final class RefusedPassword {
     /// @param configuration differs once this member has been reloaded or has another password
     synchronized @Nullable String logIn(MemberName member, Object configuration, Login login)
             throws SQLException {
-        if (refusal != null && refusal.configuration().equals(configuration)) {
-            throw refusal.error();
+        if (refusal != null && refusal.password().stands(configuration)) {
+            throw refusal.password().error();
         }
         refusal = null;
         try {
             return login.run();
         } catch (SQLException e) {
             if (Sql.isPasswordRefused(e)) {
-                refusal = new Refusal(member, configuration, e, Deadline.after(time, QUIET));
+                refusal =
+                        new Refusal(
+                                member,
+                                PasswordRefusal.of(configuration, e, time),
+                                Deadline.after(time, QUIET));
                 changed = false;
             }
             throw e;

@@ -63,6 +63,19 @@ class RefusedPasswordTest {
     }
 
     @Test
+    void aRefusalByADirectoryIsTriedAgainAfterAnHour() {
+        error = new SQLException("FATAL: LDAP authentication failed for user", "28000");
+        logIn(ONE, "first");
+        time.advance(Duration.ofMinutes(59));
+        logIn(ONE, "first");
+        assertThat(logins).isEqualTo(1);
+
+        time.advance(Duration.ofMinutes(2));
+        logIn(ONE, "first");
+        assertThat(logins).isEqualTo(2);
+    }
+
+    @Test
     void aMissingAccessRuleOfOneMemberSaysNothingAboutTheOthers() {
         error = new SQLException("no pg_hba.conf entry", "28000");
         logIn(ONE, "first");

@@ -14,6 +14,8 @@ import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.Usage;
 import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.LibpqDefaults;
+import io.tamada.pg.sql.PasswordRefusal;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -52,8 +54,7 @@ public final class ConnectionCheck {
     /// The server's state at the last failed attempt; null after a success.
     private volatile @Nullable Sample lastFailure;
 
-    /// The [#access] under which the password was refused; null unless it was.
-    private volatile @Nullable List<Object> refusedUnder;
+    private volatile @Nullable PasswordRefusal refusal;
 
     private record Failure(Cause cause, String detail, long sinceNanos) {}
 
@@ -93,7 +94,7 @@ public final class ConnectionCheck {
         checked = null;
         finding = null;
         lastFailure = null;
-        refusedUnder = null;
+        refusal = null;
     }
 
     /// Brings the next attempt forward, because a reload can stop logins.
@@ -127,18 +128,12 @@ public final class ConnectionCheck {
     }
 
     private void attempt(OsProcess server, long begun) {
-        List<Object> refused = refusedUnder;
-        // The session outlives a change of the password. Repeated refusals could lock the account.
-        if (refused != null && refused.equals(access())) {
-            return;
-        }
-        refusedUnder = null;
         Failure found = null;
-        try (Connection _ = Sql.openSecond(logins.local())) {
+        try {
+            logIn();
             lastFailure = null;
             sql.releaseWalSender();
         } catch (SQLException e) {
-            refusedUnder = Sql.isPasswordRefused(e) ? access() : null;
             List<OsProcess> processes = ServerProcesses.all(postmaster);
             Sample before = lastFailure;
             Sample now =
@@ -172,18 +167,38 @@ public final class ConnectionCheck {
         }
     }
 
+    /// While the password is known to be refused, connects without sending it. That still shows a
+    /// postmaster that hangs.
+    private void logIn() throws SQLException {
+        PasswordRefusal known = refusal;
+        if (known != null && known.stands(access())) {
+            Sql.requireAvailable(logins.local());
+            throw known.error();
+        }
+        refusal = null;
+        try {
+            Sql.openSecond(logins.local()).close();
+        } catch (SQLException e) {
+            List<Object> access = Sql.isPasswordRefused(e) ? access() : null;
+            refusal = access == null ? null : PasswordRefusal.of(access, e, time);
+            throw e;
+        }
+    }
+
     /// Returns what decides whether the agent's password is accepted: the password, the role and
     /// the loaded access rules. Returns null if the session does not respond.
     private @Nullable List<Object> access() {
+        Sql.Target local = logins.local();
+        long file = LibpqDefaults.passwordFileVersion(local.role());
         if (sql.backendPid() == 0) {
             // Asking would be another login. The probes try to open a session anyway.
-            return List.of(logins.local());
+            return List.of(local, file);
         }
         try {
             String version =
                     sql.one(
                             "SELECT xmin::text || ' ' || pg_conf_load_time() FROM pg_authid WHERE rolname = session_user");
-            return List.of(logins.local(), String.valueOf(version));
+            return List.of(local, file, String.valueOf(version));
         } catch (SQLException _) {
             return null;
         }

@@ -192,9 +192,4 @@ public final class LoginRehearsal {
     public static boolean isUnreachable(SQLException e) {
         return Sql.isTimeout(e) || String.valueOf(e.getSQLState()).startsWith("08");
     }
-
-    /// Returns the error as one line.
-    public static String text(SQLException e) {
-        return Sql.problem(e);
-    }
 }

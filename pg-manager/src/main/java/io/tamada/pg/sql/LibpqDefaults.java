@@ -2,6 +2,7 @@ package io.tamada.pg.sql;
 
 import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.ha.limits.Input;
+import io.tamada.pg.internal.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,15 +19,24 @@ public final class LibpqDefaults {
                 || !ENVIRONMENT.variable("service").isEmpty()) {
             return true;
         }
-        String given = ENVIRONMENT.variable("passfile");
         try {
-            return Pgpass.hasPassword(
-                    given.isEmpty() ? ENVIRONMENT.inHome(".pgpass") : Path.of(given), user);
+            return Pgpass.hasPassword(passwordFile(), user);
         } catch (Input.Refused _) {
             return true;
         } catch (IOException _) {
             return false;
         }
+    }
+
+    /// Returns a number that changes when the password file is edited; 0 for a role that has a
+    /// configured password.
+    public static long passwordFileVersion(Credentials role) {
+        return role.password() == null ? passwordFile().toFile().lastModified() : 0;
+    }
+
+    private static Path passwordFile() {
+        String given = ENVIRONMENT.variable("passfile");
+        return given.isEmpty() ? ENVIRONMENT.inHome(".pgpass") : Path.of(given);
     }
 
     /// Returns false only if libpq has no client certificate.

@@ -186,7 +186,7 @@ public final class Sql {
         Properties p = new Properties();
         p.setProperty("requireAuth", "none");
         try {
-            open(target, p, 0).close();
+            open(target, p, 1).close();
         } catch (SQLException e) {
             if (isUnanswered(e) || isStarting(e) || isFull(e)) {
                 throw e;

@@ -73,6 +73,19 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
+    void aHungPostmasterIsNoticedWhileThePasswordIsRefused() {
+        TestServer one = checked(Map.of());
+        one.sql("ALTER ROLE CURRENT_USER PASSWORD 'another'");
+        one.awaitConnections(Cause.LOGIN_REFUSED);
+
+        postmaster(one).signal(Signal.STOP);
+        one.awaitConnections(Cause.NOT_ACCEPTING);
+
+        postmaster(one).signal(Signal.CONT);
+        one.awaitConnections(Cause.LOGIN_REFUSED);
+    }
+
+    @Test
     void aServerWhoseBackendsCanNotStartAcceptsNobody() {
         TestServer one = checked(Map.of());
 
