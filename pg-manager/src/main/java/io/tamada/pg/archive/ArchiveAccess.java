@@ -11,10 +11,13 @@ import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
+import java.io.File;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Has a standby fetch the last segment that the leader has archived, once after its start and
@@ -35,7 +38,10 @@ public final class ArchiveAccess implements AutoCloseable {
     private final Job job;
     private @Nullable Subject subject;
     private boolean works;
-    private int failures;
+
+    /// The segment of the last attempt that failed.
+    private @Nullable String failed;
+
     private @Nullable Finding finding;
 
     public ArchiveAccess(TimeSource time) {
@@ -52,44 +58,69 @@ public final class ArchiveAccess implements AutoCloseable {
             @Nullable String segment) {
         String command = RecoverySettings.restoreCommand(settings, cluster);
         LocalPostgres.Server server = seen.running();
+        // After archive_cleanup_command, a missing segment is no fault.
+        boolean applies = !command.isBlank() && !RecoverySettings.cleansArchive(settings);
+        LocalPostgres.Standby standby = seen instanceof LocalPostgres.Standby s ? s : null;
         Subject now =
-                server != null && seen instanceof LocalPostgres.Standby && !command.isBlank()
+                server != null && standby != null && applies
                         ? new Subject(command, server.postmasterStart())
                         : null;
         if (!Objects.equals(now, subject)) {
             subject = now;
             works = false;
-            failures = 0;
+            failed = null;
             finding = null;
             job.dueIn(Duration.ZERO);
         }
-        // The name comes from another host, and becomes part of a shell command.
-        if (now != null
-                && !works
-                && segment != null
-                && segment.matches("[0-9A-F]{24}")
-                && job.isDue()) {
+        // Until it streams, the server runs the command itself, and a request for another segment
+        // would discard what pgBackRest has prefetched.
+        if (now == null || works || standby == null || !standby.isStreaming() || !job.isDue()) {
+            return;
+        }
+        // The newest segment may still be on its way, as with Barman, so the one that has failed is
+        // tried again too. The name comes from another host, and becomes part of a shell command.
+        List<String> segments =
+                Stream.of(failed, segment)
+                        .filter(name -> name != null && name.matches("[0-9A-F]{24}"))
+                        .distinct()
+                        .toList();
+        if (!segments.isEmpty()) {
             job.dueIn(RETRY);
-            job.repeat(() ->
-                    record(
-                            now,
-                            segment,
-                            ArchiveCommands.tryRestore(
-                                    new DataDirectory(settings.dataDir),
-                                    command,
-                                    segment,
-                                    settings.startTimeout)));
+            job.repeat(() -> attempt(now, segments, settings));
         }
     }
 
-    /// @return when to try the same segment again; null for never
+    /// @return when to repeat the attempt; null for never
+    private @Nullable Duration attempt(
+            Subject tried, List<String> segments, ServerSettings settings)
+            throws IOException, InterruptedException {
+        DataDirectory data = new DataDirectory(settings.dataDir);
+        // Without room for the copy, a failure would say nothing about the archive.
+        if (new File(System.getProperty("java.io.tmpdir")).getUsableSpace() < data.segmentSize()) {
+            return null;
+        }
+        Duration again = null;
+        for (String segment : segments) {
+            CommandResult result =
+                    ArchiveCommands.tryRestore(
+                            data, tried.command(), segment, settings.startTimeout);
+            again = record(tried, segment, result);
+            if (result.succeeded()) {
+                break;
+            }
+        }
+        return again;
+    }
+
     private synchronized @Nullable Duration record(
             Subject tried, String segment, CommandResult result) {
         if (!tried.equals(subject) || result.exitCode() == CommandResult.TIMED_OUT) {
             return null;
         }
         works = result.succeeded();
-        if (!works && ++failures == 1) {
+        boolean first = failed == null;
+        failed = works ? null : segment;
+        if (!works && first) {
             return CONFIRMATION;
         }
         // The output of the command may contain a secret.
@@ -97,7 +128,7 @@ public final class ArchiveAccess implements AutoCloseable {
                 works
                         ? null
                         : CODE.finding(
-                                "restore_command ends with exit code %d for %s, which the leader has archived, so this member may not be able to archive after a promotion"
+                                "restore_command failed with exit code %d for %s, which the leader has archived; archiving may fail too if this member is promoted"
                                         .formatted(result.exitCode(), segment),
                                 "set up the backup tool or mount the archive on this host, or correct restore_command");
         return null;

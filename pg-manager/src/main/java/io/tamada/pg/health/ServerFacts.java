@@ -16,12 +16,14 @@ final class ServerFacts implements ServerCheck {
 
     private static final String APPLY_DELAY = "recovery_min_apply_delay";
 
-    /// The statistics outlive a restart, after which that segment may have expired. A backup
-    /// history file is archived after the segment whose name it begins with.
+    /// An old segment may have expired. A backup history file is archived after the segment whose
+    /// name it begins with. A command without a placeholder, such as `/bin/true`, discards the WAL.
     private static final String LAST_ARCHIVED =
             """
             SELECT left(last_archived_wal, 24) FROM pg_stat_archiver
-             WHERE last_archived_wal ~ '^[0-9A-F]{24}($|.*backup)' AND last_archived_time > pg_postmaster_start_time()\
+             WHERE last_archived_wal ~ '^[0-9A-F]{24}($|.*backup)'
+               AND last_archived_time > greatest(pg_postmaster_start_time(), now() - interval '1 day')
+               AND (current_setting('archive_command') ~ '%[pf]' OR current_setting('archive_library', true) <> '')\
             """;
 
     private static final String DUTIES =

@@ -141,6 +141,11 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
         return commands(settings, cluster).getOrDefault("restore_command", "");
     }
 
+    /// Whether a standby deletes from the archive what it has replayed.
+    public static boolean cleansArchive(ServerSettings settings) {
+        return !configured(settings, false).getOrDefault("archive_cleanup_command", "").isBlank();
+    }
+
     /// Whether a standby gets a `restore_command`.
     public static boolean readsArchive(ServerSettings settings, ClusterSettings cluster) {
         return configured(settings, false).containsKey("restore_command")

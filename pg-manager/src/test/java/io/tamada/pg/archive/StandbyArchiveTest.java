@@ -152,12 +152,14 @@ class StandbyArchiveTest extends ServerFixture {
             assertThat(access.findings().getFirst().message())
                     .contains("exit code 1 for " + segment);
 
+            // The segment arrives late, and by then the leader names one that has not arrived.
             Files.writeString(archive.resolve(segment), "WAL");
+            String newer = "0000000100000007000000AC";
             two.await(
                     "its end",
                     seen -> {
                         time.advance(Duration.ofMinutes(1));
-                        access.update(settings, ClusterSettings.DEFAULT, seen, segment);
+                        access.update(settings, ClusterSettings.DEFAULT, seen, newer);
                         return access.findings().isEmpty();
                     });
         }

@@ -422,7 +422,7 @@ class ServerChecksTest extends ServerFixture {
                                                 "archive_mode",
                                                 "on",
                                                 "archive_command",
-                                                "/bin/true"))));
+                                                "test -f %p"))));
         server.bootstrap();
         ServerParts instance = server.site();
         String segment =
@@ -435,6 +435,16 @@ class ServerChecksTest extends ServerFixture {
                     time.advance(Duration.ofMinutes(1));
                     checks(instance).update(seen);
                     return segment.equals(checks(instance).observations(false).lastArchivedWal());
+                });
+
+        server.sql("ALTER SYSTEM SET archive_command = '/bin/true'");
+        server.sql("SELECT pg_reload_conf()");
+        server.await(
+                "no segment of a command that discards the WAL",
+                seen -> {
+                    time.advance(Duration.ofMinutes(1));
+                    checks(instance).update(seen);
+                    return checks(instance).observations(false).lastArchivedWal() == null;
                 });
         instance.sql.close();
     }
