@@ -386,20 +386,6 @@ class DoctorTest {
                                                                                 "max_replication_slots",
                                                                                 0L)))))));
         fault(
-                "commits block until",
-                p ->
-                        p.shows(
-                                p.cluster()
-                                        .config(
-                                                dynamic(
-                                                        Map.of(
-                                                                "synchronous_mode",
-                                                                true,
-                                                                "synchronous_mode_strict",
-                                                                true,
-                                                                "synchronous_node_count",
-                                                                3L)))));
-        fault(
                 "cannot connect to the leader node2 as user repl",
                 p ->
                         p.shows(

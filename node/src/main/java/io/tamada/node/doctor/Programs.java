@@ -47,10 +47,26 @@ public final class Programs {
 
     /// Returns the path of an executable, or null if it is not found.
     public @Nullable Path find(String program) {
-        return Arrays.stream((directory().isBlank() ? searchPath : directory()).split(":"))
+        String directory = directory();
+        return search(directory.isBlank() ? searchPath : directory, nameOf(program));
+    }
+
+    /// Whether a command can start this program, which is a path or a name on the `PATH`.
+    boolean canRun(String program) {
+        return program.contains("/")
+                ? isProgram(Path.of(program))
+                : search(searchPath, program) != null;
+    }
+
+    private static boolean isProgram(Path file) {
+        return Files.isRegularFile(file) && Files.isExecutable(file);
+    }
+
+    private static @Nullable Path search(String directories, String name) {
+        return Arrays.stream(directories.split(":"))
                 .filter(each -> !each.isBlank())
-                .map(each -> Path.of(each).resolve(nameOf(program)))
-                .filter(Files::isExecutable)
+                .map(each -> Path.of(each).resolve(name))
+                .filter(Programs::isProgram)
                 .findFirst()
                 .orElse(null);
     }

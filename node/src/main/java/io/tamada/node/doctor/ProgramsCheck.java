@@ -7,7 +7,6 @@ import io.tamada.ha.model.Finding;
 import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.PgVersion;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -201,7 +200,7 @@ final class ProgramsCheck implements Check {
             // The validation reports it.
             return;
         }
-        if (isThere(program, context.environment().getOrDefault("PATH", ""))) {
+        if (new Programs(context).canRun(program)) {
             return;
         }
         found.add(
@@ -212,21 +211,5 @@ final class ProgramsCheck implements Check {
                                 + "' was not found or is not executable by this user",
                         why,
                         "correct the path, or make it executable (chmod +x)"));
-    }
-
-    private static boolean isThere(String program, String searchPath) {
-        if (program.contains("/")) {
-            return isProgram(Path.of(program));
-        }
-        for (String each : searchPath.split(":", -1)) {
-            if (!each.isBlank() && isProgram(Path.of(each, program))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean isProgram(Path file) {
-        return Files.isRegularFile(file) && Files.isExecutable(file);
     }
 }

@@ -2,7 +2,6 @@ package io.tamada.node.doctor;
 
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.Finding;
-import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.settings.BootstrapSettings;
@@ -11,7 +10,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /// Checks that the dynamic configuration provides a WAL sender and a slot for every member, and
-/// that the rewind and synchronous replication settings can work.
+/// that `pg_rewind` can work.
 final class ReplicationCheck implements Check {
 
     private static final long DEFAULT_LIMIT = 10;
@@ -40,7 +39,6 @@ final class ReplicationCheck implements Check {
                     found);
         }
         rewind(context, found);
-        synchronous(context, cluster.replication(), others, found);
         return found;
     }
 
@@ -79,23 +77,6 @@ final class ReplicationCheck implements Check {
                             "wal_log_hints is off, and the cluster will have no data checksums",
                             "pg_rewind requires one of them, so a former primary must be reinitialized",
                             "do not turn off data checksums in bootstrap.initdb, or set wal_log_hints to on"));
-        }
-    }
-
-    private static void synchronous(
-            DiagnosticContext context, ReplicationMode mode, int others, List<Finding> found) {
-        int wanted = mode.isStrict() ? mode.wanted() : 0;
-        boolean known = context.view() != null && !context.view().members().isEmpty();
-        if (known && wanted > others) {
-            found.add(
-                    Topic.REPLICATION.problem(
-                            "synchronous_node_count is "
-                                    + wanted
-                                    + " in strict mode, but there are only "
-                                    + others
-                                    + " other members",
-                            "commits block until enough synchronous standbys are available",
-                            "add members, or decrease synchronous_node_count"));
         }
     }
 }

@@ -15,7 +15,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Checks that the configured roles can log in to the running servers and have the required
 /// privileges, and runs the agent's [ServerChecks] once.
@@ -48,21 +47,19 @@ final class ServerCheck implements Check {
         List<Finding> run() throws InterruptedException {
             ClusterView view = context.view();
             MemberStatus leader = view == null ? null : view.leaderMember();
-            if (leader != null && leader.name().equals(context.local().name())) {
-                leader = null;
-            }
             ServerAddress upstream = DiagnosticContext.address(leader);
-            if (leader != null && upstream != null) {
+            if (leader != null
+                    && upstream != null
+                    && !leader.name().equals(context.local().name())) {
                 replicate(upstream, "the leader " + leader.name());
             }
             if (context.serverRuns()) {
-                own(leader);
+                own();
             }
             return found;
         }
 
-        /// @param leader null unless another member leads
-        private void own(@Nullable MemberStatus leader) throws InterruptedException {
+        private void own() throws InterruptedException {
             ServerAddress address = logins.localAddress();
             String user = settings.superuser.usernameOrSystemUser();
             try (KeptSession sql = new KeptSession(_ -> logins.superuser(address))) {
@@ -75,9 +72,6 @@ final class ServerCheck implements Check {
                     return;
                 }
                 replicationRole(sql);
-                if (leader != null && !context.local().tags().noStream()) {
-                    streaming(sql, leader);
-                }
                 if (settings.useRewind && "off".equals(sql.one("SHOW full_page_writes"))) {
                     found.add(
                             Topic.REWIND.warning(
@@ -94,8 +88,8 @@ final class ServerCheck implements Check {
                                     Severity.NOTE,
                                     "",
                                     "WAL is not archived",
-                                    "standbys repeat every mistake, and only a backup with its WAL can take the cluster back to before one",
-                                    "unless pg_receivewal keeps the WAL, set archive_mode and archive_command as docs/recovery.md describes"));
+                                    "a mistake such as DROP TABLE is replicated to all standbys, and point-in-time recovery needs a WAL archive",
+                                    "set archive_mode and archive_command (see docs/recovery.md), unless pg_receivewal already saves the WAL"));
                 }
             } catch (SQLException e) {
                 String server = "PostgreSQL at " + address.urlForm();
@@ -164,20 +158,6 @@ final class ServerCheck implements Check {
                                 " (for replication)",
                                 e,
                                 "a standby cannot replicate from this server"));
-            }
-        }
-
-        private void streaming(KeptSession sql, MemberStatus leader) throws SQLException {
-            if (sql.one(
-                            "SELECT 1 WHERE pg_is_in_recovery() AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')")
-                    != null) {
-                found.add(
-                        Topic.SERVER.warning(
-                                "this standby is not streaming, although "
-                                        + leader.name()
-                                        + " is the leader",
-                                "it falls behind, and a failover to it would lose transactions",
-                                "check the PostgreSQL log and primary_conninfo; a standby that replays from the archive starts streaming when it has caught up"));
             }
         }
     }
