@@ -205,12 +205,6 @@ class DoctorTest {
         fault("replace the placeholder", edit("username: repl", "username: '#FIXME'"));
         fault("'perhaps' is invalid", edit("  pgpass:", "  use_unix_socket: perhaps\n  pgpass:"));
         fault("max_wal_senders is 1", edit("{max_connections: 100}", "{max_wal_senders: 1}"));
-        fault(
-                "wal_log_hints is off",
-                practice -> {
-                    practice.edit("{max_connections: 100}", "{wal_log_hints: off}");
-                    practice.edit("[data-checksums]", "[no-data-checksums]");
-                });
         fault("bootstrap.own.command is not set", edit("  initdb:", "  method: own\n  initdb:"));
         fault(
                 "TAMADA_SCOPE is set",

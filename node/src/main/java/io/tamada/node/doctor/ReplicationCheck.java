@@ -3,14 +3,11 @@ package io.tamada.node.doctor;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.settings.PostgresKeys;
-import io.tamada.pg.settings.BootstrapSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// Checks that the dynamic configuration provides a WAL sender and a slot for every member, and
-/// that `pg_rewind` can work.
+/// Checks that the dynamic configuration provides a WAL sender and a slot for every member.
 final class ReplicationCheck implements Check {
 
     private static final long DEFAULT_LIMIT = 10;
@@ -38,7 +35,6 @@ final class ReplicationCheck implements Check {
                     others + " other members and " + permanent + " permanent slots",
                     found);
         }
-        rewind(context, found);
         return found;
     }
 
@@ -61,22 +57,6 @@ final class ReplicationCheck implements Check {
                                     + purpose,
                             "some members cannot replicate from the leader, and are not available for a failover",
                             "increase it in the dynamic configuration (bootstrap.dcs before bootstrap, tamadactl edit-config afterwards)"));
-        }
-    }
-
-    /// Warns if `pg_rewind` could never run on a new cluster.
-    private static void rewind(DiagnosticContext context, List<Finding> found) {
-        boolean wanted = context.isOn(PostgresKeys.USE_PG_REWIND);
-        Object hints = context.dynamic().at("postgresql", "parameters", "wal_log_hints");
-        boolean off = hints != null && !Values.bool(hints).orElse(true);
-        BootstrapSettings bootstrap = context.bootstrap();
-        boolean checksums = bootstrap == null || bootstrap.checksums();
-        if (wanted && off && !checksums && !context.hasData()) {
-            found.add(
-                    Topic.REWIND.warning(
-                            "wal_log_hints is off, and the cluster will have no data checksums",
-                            "pg_rewind requires one of them, so a former primary must be reinitialized",
-                            "do not turn off data checksums in bootstrap.initdb, or set wal_log_hints to on"));
         }
     }
 }
