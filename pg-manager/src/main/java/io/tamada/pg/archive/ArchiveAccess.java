@@ -80,8 +80,8 @@ public final class ArchiveAccess implements AutoCloseable {
         // The newest segment may still be on its way, as with Barman, so the one that has failed is
         // tried again too. The name comes from another host, and becomes part of a shell command.
         List<String> segments =
-                Stream.of(failed, segment)
-                        .filter(name -> name != null && name.matches("[0-9A-F]{24}"))
+                Stream.concat(Stream.ofNullable(failed), Stream.ofNullable(segment))
+                        .filter(name -> name.matches("[0-9A-F]{24}"))
                         .distinct()
                         .toList();
         if (!segments.isEmpty()) {

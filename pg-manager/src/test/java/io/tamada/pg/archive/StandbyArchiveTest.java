@@ -166,6 +166,27 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
+    void aSegmentThatTheCleanupMayHaveDeletedIsNoFault() {
+        String segment = "0000000100000007000000AB";
+        ServerSettings settings = two.site().settings;
+        try (ArchiveAccess access = new ArchiveAccess(new ManualTime())) {
+            two.await(
+                    "the finding",
+                    seen -> {
+                        access.update(settings, ClusterSettings.DEFAULT, seen, segment);
+                        return !access.findings().isEmpty();
+                    });
+            two.section.put(
+                    "recovery_conf",
+                    Map.of("restore_command", restore, "archive_cleanup_command", "true %r"));
+
+            access.update(two.site().settings, ClusterSettings.DEFAULT, two.look(), segment);
+
+            assertThat(access.findings()).isEmpty();
+        }
+    }
+
+    @Test
     void anUnfinishedSegmentErasesNoCommit() throws IOException {
         String current = segment(one);
         byte[] wal = Files.readAllBytes(one.site().data.walDirectory().resolve(current));
