@@ -8,6 +8,7 @@ import io.tamada.dcs.config.ConfigPlan.Kind;
 import io.tamada.dcs.config.ConfigPlan.Remark;
 import io.tamada.dcs.config.Refusals;
 import io.tamada.dcs.config.TrialResult;
+import io.tamada.dcs.internal.JsonBinding;
 import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.ha.HaNode;
@@ -15,6 +16,7 @@ import io.tamada.ha.dcs.ReadResult;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.rest.MemberRelay.Reply;
@@ -24,14 +26,26 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Gathers the facts for a [ConfigPlan], and returns the plan or stores its result.
 ///
 /// @param ownCheck this member's `POST /config-check`
 record ConfigEditEndpoint(
         HaNode node, StoreCommands store, ConfigEndpoint config, Endpoint ownCheck) {
+
+    private record ShownRemark(
+            List<String> members, String message, boolean refuses, boolean needsConfirmation) {
+
+        static ShownRemark of(Remark remark, List<String> members) {
+            // A refused value is not stored, so nothing is used in its place.
+            String message =
+                    remark.isProblem() ? Refusals.of(List.of(remark.text())) : remark.text();
+            return new ShownRemark(
+                    members, message, remark.isProblem(), remark.kind() == Kind.NEEDS_CONFIRMATION);
+        }
+    }
 
     static Operation operation() {
         return Operation.of(
@@ -40,7 +54,7 @@ record ConfigEditEndpoint(
                         "`before`, the configuration that was edited, and the result: either the object `after`, or its JSON `text`. To store it, also the `revision` and optionally the `basis` that its review returned.")
                 .query(
                         ConfigEndpoint.DRY_RUN,
-                        "If `true`, stores nothing and returns the review: the `current` configuration and its `revision`, the resulting `config`, whether that is `acceptable`, the `findings`, the `basis`, which stands for the findings with `needs_confirmation`, and the `conflicts`, which are the settings that somebody else has changed in another way. `config` has their values.")
+                        "If `true`, stores nothing and returns the review. It has the `current` configuration and its `revision`, the resulting `config`, the `findings`, and whether the edit is `acceptable`. `conflicts` lists the settings that somebody else has changed differently; `config` has their values. Send `basis` back to confirm the findings that have `needs_confirmation`.")
                 .answers(200, "The review, or the new configuration.")
                 .answers(
                         400,
@@ -168,37 +182,24 @@ record ConfigEditEndpoint(
         };
     }
 
-    private static List<Map<String, Object>> findings(ConfigPlan plan) {
+    private static List<Map<String, @Nullable Object>> findings(ConfigPlan plan) {
         Map<Remark, List<String>> remarks = new LinkedHashMap<>(plan.remarks());
-        remarks.keySet().removeIf(remark -> remark.kind() == Kind.NO_OBJECTION);
         if (plan.problems().isEmpty()) {
             plan.restarts()
-                    .forEach((member, restart) -> {
-                        String text =
-                                "restart needed for %s, in this order: %s"
-                                        .formatted(
-                                                String.join(
-                                                        ", ",
-                                                        new TreeSet<>(restart.reasons().keySet())),
-                                                String.join(
-                                                        ", ", ConfigReviewEndpoint.order(restart)));
-                        remarks.computeIfAbsent(
-                                        new Remark(Kind.WARNING, text), _ -> new ArrayList<>())
-                                .add(member);
-                    });
+                    .forEach((member, restart) ->
+                            remarks.computeIfAbsent(remark(restart), _ -> new ArrayList<>())
+                                    .add(member));
         }
-        List<Map<String, Object>> findings = new ArrayList<>();
-        remarks.forEach((remark, members) -> {
-            Map<String, Object> finding = new LinkedHashMap<>();
-            finding.put("members", members);
-            // A refused value is not stored, so nothing is used in its place.
-            finding.put(
-                    "message",
-                    remark.isProblem() ? Refusals.of(List.of(remark.text())) : remark.text());
-            finding.put("refuses", remark.isProblem());
-            finding.put("needs_confirmation", remark.kind() == Kind.NEEDS_CONFIRMATION);
-            findings.add(finding);
-        });
-        return findings;
+        return remarks.entrySet().stream()
+                .filter(entry -> entry.getKey().kind() != Kind.NO_OBJECTION)
+                .map(entry -> JsonBinding.write(ShownRemark.of(entry.getKey(), entry.getValue())))
+                .toList();
+    }
+
+    private static Remark remark(PendingRestart restart) {
+        String names = String.join(", ", restart.reasons().keySet());
+        String order = String.join(", ", ConfigReviewEndpoint.order(restart));
+        return new Remark(
+                Kind.WARNING, "restart needed for " + names + ", in this order: " + order);
     }
 }

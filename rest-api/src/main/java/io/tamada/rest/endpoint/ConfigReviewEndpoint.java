@@ -1,5 +1,6 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.internal.JsonBinding;
 import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.PendingRestart;
@@ -9,17 +10,18 @@ import io.tamada.rest.HostProgram;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Checks a dynamic configuration on this member, and serves the earlier ones.
 record ConfigReviewEndpoint(HostProgram program) {
 
     private static final String NO_SERVICE =
             "The application that hosts this member does not support this request.";
+
+    private record HistoryEntry(List<String> changes, String time) {}
 
     static Operation checkOperation() {
         return Operation.of(
@@ -63,27 +65,9 @@ record ConfigReviewEndpoint(HostProgram program) {
         };
     }
 
-    private static Map<String, Object> document(ConfigService.Check check) {
-        Map<String, Object> restart = new TreeMap<>();
-        check.restart()
-                .reasons()
-                .forEach((name, change) ->
-                        restart.put(
-                                name,
-                                new TreeMap<>(
-                                        Map.of(
-                                                "old_value",
-                                                change.oldValue(),
-                                                "new_value",
-                                                change.newValue()))));
-        Map<String, Object> document = new LinkedHashMap<>();
-        document.put("problems", check.problems());
-        document.put("notes", check.notes());
-        document.put("rejected", check.rejected());
-        document.put("already_rejected", check.alreadyRejected());
-        document.put("warnings", check.warnings());
-        document.put("overridden", check.overridden());
-        document.put("restart", restart);
+    private static Map<String, @Nullable Object> document(ConfigService.Check check) {
+        Map<String, @Nullable Object> document = JsonBinding.write(check);
+        document.put("restart", JsonBinding.write(check.restart()).get("reasons"));
         document.put("restart_order", order(check.restart()));
         return document;
     }
@@ -113,22 +97,15 @@ record ConfigReviewEndpoint(HostProgram program) {
 
     private Response history(UnaryOperator<String> shown) throws InterruptedException {
         ConfigService service = program.configService().orElse(null);
-        return service == null
-                ? Response.text(501, NO_SERVICE)
-                : Response.json(
-                        200,
-                        service.history().stream()
-                                .map(change ->
-                                        new TreeMap<>(
-                                                Map.of(
-                                                        "time",
-                                                        change.time().toString(),
-                                                        "changes",
-                                                        change.changes().stream()
-                                                                .map(shown)
-                                                                .distinct()
-                                                                .toList())))
-                                .toList());
+        if (service == null) {
+            return Response.text(501, NO_SERVICE);
+        }
+        List<Map<String, @Nullable Object>> entries = new ArrayList<>();
+        for (ConfigService.Change change : service.history()) {
+            List<String> lines = change.changes().stream().map(shown).distinct().toList();
+            entries.add(JsonBinding.write(new HistoryEntry(lines, change.time().toString())));
+        }
+        return Response.json(200, entries);
     }
 
     Response previous(Request request) {

@@ -5,9 +5,12 @@ import io.tamada.client.ConfigRevision;
 import io.tamada.client.Reason;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.MemberApi;
+import io.tamada.client.internal.MemberFacts;
 import io.tamada.client.internal.Refusal;
 import io.tamada.client.internal.RestReply;
-import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
+import io.tamada.dcs.internal.JsonBinding;
 import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
@@ -15,8 +18,6 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.internal.ConfigSecrets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +30,9 @@ public record ConfigPast(ClusterAccess access) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /// @param revisions newest first; never empty
-    private record Recollection(MemberStatus member, List<ConfigRevision> revisions) {
+    /// @param revisions newest first; empty if the member has returned none
+    private record Recollection(
+            MemberStatus member, RestReply reply, List<ConfigRevision> revisions) {
 
         Instant previousTime() {
             return revisions.size() < 2 ? Instant.MIN : revisions.get(1).time();
@@ -44,7 +46,7 @@ public record ConfigPast(ClusterAccess access) {
     /// Has every member record the present configuration. Changes in quick succession would
     /// otherwise be seen as one.
     public void mark() {
-        var _ = histories();
+        var _ = MemberFacts.concurrently(access.dcs().read().members(), this::askHistory);
     }
 
     /// @throws InvalidRequest if no member keeps a history
@@ -99,7 +101,7 @@ public record ConfigPast(ClusterAccess access) {
                                 "config-previous",
                                 Map.of("config", current.root(), "steps", steps, "masked", true),
                                 MemberApi.SHORT);
-        if (!(MemberReplies.json(reply) instanceof Map<?, ?> root)) {
+        if (!(json(reply) instanceof Map<?, ?> root)) {
             throw new InvalidRequest(
                     reply.statusOrZero() == 404
                             ? Reason.INVALID_REQUEST
@@ -123,14 +125,15 @@ public record ConfigPast(ClusterAccess access) {
     /// A member that was down has missed changes, and a new one knows few. So this is the longest
     /// history among those that have the most recent previous configuration.
     private Recollection best() {
-        Map<MemberStatus, RestReply> replies = histories();
-        List<Recollection> all = recollections(replies);
+        List<Recollection> asked =
+                MemberFacts.concurrently(access.dcs().read().members(), this::recollection);
+        List<Recollection> all = asked.stream().filter(one -> !one.revisions().isEmpty()).toList();
         Recollection recent =
                 all.stream()
                         .max(Comparator.comparing(Recollection::previousTime))
                         .orElseThrow(() ->
                                 new InvalidRequest(
-                                        whyNone(replies.values()),
+                                        whyNone(asked),
                                         "No member has returned a history of the configuration; Patroni members and earlier releases keep none"));
         return all.stream()
                 .filter(one -> one.lastChange().equals(recent.lastChange()))
@@ -138,7 +141,8 @@ public record ConfigPast(ClusterAccess access) {
                 .orElse(recent);
     }
 
-    private static Reason whyNone(Collection<RestReply> replies) {
+    private static Reason whyNone(List<Recollection> asked) {
+        List<RestReply> replies = asked.stream().map(Recollection::reply).toList();
         if (replies.stream().anyMatch(reply -> Refusal.code(reply) == ErrorCode.ACCESS_DENIED)) {
             return Reason.ACCESS_DENIED;
         }
@@ -147,35 +151,32 @@ public record ConfigPast(ClusterAccess access) {
                 : Reason.UNREACHABLE;
     }
 
-    private Map<MemberStatus, RestReply> histories() {
-        return MemberReplies.of(
-                access.dcs().read().members(),
-                m -> access.api().call(m, "GET", "config-history", null, TIMEOUT));
+    private RestReply askHistory(MemberStatus member) {
+        return access.api().call(member, "GET", "config-history", null, TIMEOUT);
     }
 
-    private static List<Recollection> recollections(Map<MemberStatus, RestReply> replies) {
-        List<Recollection> all = new ArrayList<>();
-        replies.forEach((member, reply) ->
-                all.add(new Recollection(member, revisions(MemberReplies.json(reply)))));
-        all.removeIf(one -> one.revisions().isEmpty());
-        return all;
-    }
-
-    private static List<ConfigRevision> revisions(@Nullable Object answer) {
-        List<ConfigRevision> revisions = new ArrayList<>();
-        if (answer instanceof List<?> list) {
-            for (Object item : list) {
-                if (item instanceof Map<?, ?> entry
-                        && entry.get("changes") instanceof List<?> lines) {
-                    Timestamps.parse(String.valueOf(entry.get("time")))
-                            .ifPresent(time ->
-                                    revisions.add(
-                                            new ConfigRevision(
-                                                    time,
-                                                    lines.stream().map(String::valueOf).toList())));
-                }
-            }
+    private Recollection recollection(MemberStatus member) {
+        RestReply reply = askHistory(member);
+        List<?> entries = json(reply) instanceof List<?> list ? list : List.of();
+        try {
+            List<ConfigRevision> revisions =
+                    entries.stream()
+                            .map(one -> JsonBinding.read(one, ConfigRevision.class))
+                            .toList();
+            return new Recollection(member, reply, revisions);
+        } catch (JsonException _) {
+            return new Recollection(member, reply, List.of());
         }
-        return revisions;
+    }
+
+    /// Returns null unless the member has responded with success and JSON.
+    private static @Nullable Object json(RestReply reply) {
+        try {
+            return reply instanceof RestReply.Answered(int status, String body, _) && status == 200
+                    ? Json.parse(body)
+                    : null;
+        } catch (JsonException _) {
+            return null;
+        }
     }
 }
