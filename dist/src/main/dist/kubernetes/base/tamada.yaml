@@ -99,6 +99,7 @@ data:
       use_endpoints: true
       ports: [{name: postgresql, port: 5432}]
     bootstrap:
+      # Read only when the cluster is created. Afterwards, use tamadactl edit-config.
       dcs:
         # A failover loses no acknowledged commit.
         synchronous_mode: true

@@ -177,7 +177,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
         String advice =
                 MemberFiles.hasOwnRules(member)
                         ? "add this to postgresql.pg_hba on the existing members, and reload them: "
-                        : "unless postgresql.pg_hba admits the new host already, add this to it with 'tamadactl edit-config': ";
+                        : "add this rule to postgresql.pg_hba with 'tamadactl edit-config', unless another rule already admits the new host: ";
         MemberFiles.missingRules(member, hosts).forEach(rule -> warn(advice + rule));
     }
 

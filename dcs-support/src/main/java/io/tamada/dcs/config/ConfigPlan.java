@@ -177,7 +177,7 @@ public final class ConfigPlan {
             add(
                             Kind.NEEDS_CONFIRMATION,
                             setting
-                                    + ": the change has no effect, because the member's own file or environment overrides it; remove the setting there")
+                                    + ": the change has no effect on this member, because its own file or environment overrides it; remove the setting there and reload")
                     .add(member);
         }
         trial.texts("warnings").forEach(text -> add(Kind.WARNING, text).add(member));

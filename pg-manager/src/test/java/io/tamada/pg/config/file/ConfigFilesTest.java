@@ -349,6 +349,7 @@ class ConfigFilesTest {
 
         assertThat(files.writeHba(null, own)).isFalse();
         assertThat(files.writeHba(settings.hba.base(), own)).isTrue();
+        assertThat(files.writeHba(null, own)).as("the setting has been removed").isFalse();
         assertThat(folder.resolve("pg_hba.conf")).content().endsWith("local all all trust\n");
 
         ServerSettings elsewhere = settings(Map.of("parameters", Map.of("hba_file", "/etc/hba")));
