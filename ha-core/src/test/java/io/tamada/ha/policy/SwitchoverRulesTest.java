@@ -7,6 +7,7 @@ import static io.tamada.ha.policy.Given.standby;
 import static io.tamada.ha.policy.Given.streaming;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ControlData;
@@ -262,6 +263,16 @@ class SwitchoverRulesTest {
         given().iLead()
                 .primary()
                 .config("synchronous_mode", "quorum")
+                .member("c", m -> m.extra(MemberExtras.builder().software("tamada").build()))
+                .sync("a", "b", 0)
+                .switchover("a", "c")
+                .turn()
+                .passes(Rule.CLEAR_REQUEST);
+    }
+
+    @Test
+    void an_asynchronous_standby_that_runs_patroni_is_not_made_synchronous() {
+        leader().config("synchronous_mode", true)
                 .sync("a", "b", 0)
                 .switchover("a", "c")
                 .turn()

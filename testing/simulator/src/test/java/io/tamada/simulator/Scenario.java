@@ -195,6 +195,10 @@ final class Scenario {
         return new UpgradeOperator(world, judgement, new Operators(world, judgement));
     }
 
+    void cancelSwitchover() {
+        world.store().force("failover", "");
+    }
+
     void switchOverToSite(String site) {
         world.store()
                 .force(

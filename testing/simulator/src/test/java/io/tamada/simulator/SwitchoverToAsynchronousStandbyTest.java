@@ -124,6 +124,86 @@ class SwitchoverToAsynchronousStandbyTest {
         assertThat(s.broken()).isEmpty();
     }
 
+    /// The synchronous standby does not wait for a candidate that cannot win the election.
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "quorum"})
+    void aLeaderThatIsLostBeforeTheCandidateIsSynchronousIsReplacedInTime(String mode) {
+        Scenario s =
+                cluster(
+                        Map.of("synchronous_mode", mode, "synchronous_cross_site", "prefer_local"),
+                        Map.of());
+        s.stopClients();
+        s.awaitSamePosition("a", "b", "c");
+        s.happens(new Fault.Switchover("c"), new Fault.PowerOff("a"));
+
+        s.passTtls(1);
+        s.pass(Duration.ofSeconds(5));
+        assertThat(s.postgres("b").isWritable() || s.postgres("c").isWritable()).isTrue();
+        assertThat(s.dcs().failover()).isNull();
+        assertThat(s.broken()).isEmpty();
+    }
+
+    @Test
+    void cancellingHalfwayLeavesOnlyTheFormerStandbySynchronous() {
+        Scenario s = cluster(Map.of());
+        // On an idle database, c would confirm in the same HA cycle.
+        s.writeEvery(Duration.ofMillis(2));
+        s.pass(Duration.ofSeconds(1));
+        s.happens(new Fault.Switchover("c"));
+        s.awaitDecision("a", Rule.SYNC_NAMES);
+        s.happens(new Fault.StallWal("c"));
+        s.cancelSwitchover();
+        s.writeEvery(Duration.ofMillis(200));
+
+        s.pass(Duration.ofSeconds(2));
+        assertThat(s.isWrittenTo()).as("commits no longer wait for c").isTrue();
+        assertThat(s.decisions("a", Rule.HAND_OVER)).isEmpty();
+        assertLeads(s, "a");
+    }
+
+    @Test
+    void aRestartOfTheLeadersAgentHalfwayLosesNothing() {
+        Scenario s = cluster(Map.of());
+        s.happens(new Fault.Switchover("c"));
+        s.awaitDecision("a", Rule.SYNC_NAMES);
+        s.happensFor(Duration.ofSeconds(2), new Fault.KillAgent("a"));
+
+        s.await("the end of the request", () -> s.dcs().failover() == null);
+        assertThat(s.recovers()).isTrue();
+        assertThat(s.broken()).isEmpty();
+    }
+
+    @Test
+    void aSwitchoverToASiteMakesOneOfItsMembersSynchronous() {
+        Scenario s =
+                cluster(
+                        Map.of("synchronous_mode", true, "synchronous_cross_site", "prefer_local"),
+                        Map.of());
+        s.switchOverToSite("s1");
+
+        s.await("the promotion", () -> s.postgres("c").isWritable());
+        assertThat(s.broken()).isEmpty();
+    }
+
+    @Test
+    void theCandidateTakesThePlaceOfOneOfSeveralSynchronousStandbys() {
+        Tags preferred = new Tags(Map.of("sync_priority", 5));
+        Scenario s =
+                Scenario.of(
+                        Variant.PRODUCTION,
+                        Scenario.setup(
+                                List.of("a", "b", "c", "d"),
+                                Map.of("synchronous_mode", true, "synchronous_node_count", 2),
+                                Map.of("b", preferred, "d", preferred),
+                                true));
+        s.happens(new Fault.Switchover("c"));
+
+        s.await("the promotion", () -> s.postgres("c").isWritable());
+        s.passTtls(1);
+        assertThat(s.dcs().sync().value().standbys()).containsExactly(B, MemberName.of("d"));
+        assertThat(s.broken()).isEmpty();
+    }
+
     @Test
     void aCandidateThatMayNotBeSynchronousIsRefusedAtOnce() {
         Scenario s = cluster(Map.of("nosync", true));

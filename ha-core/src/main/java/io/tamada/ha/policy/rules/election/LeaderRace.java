@@ -195,6 +195,10 @@ record LeaderRace(
         if (peer == null) {
             return d.pass("the requested candidate " + target + " does not exist");
         }
+        // The leader was lost before it had made the candidate synchronous.
+        if (request instanceof FailoverRequest.Switchover && !racePeers().contains(peer)) {
+            return d.pass("the requested candidate " + target + " is not a synchronous standby");
+        }
         // A candidate without a key is probably lost. The timeouts of all lost members run
         // together,
         // or they would outlast this member's own key.

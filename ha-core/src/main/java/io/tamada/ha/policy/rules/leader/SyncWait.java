@@ -72,15 +72,22 @@ record SyncWait(
 
     /// The synchronous standbys change only for a member that could be promoted afterwards.
     private Answer begin(Lsn mine) {
+        // If this leader were lost meanwhile, the standbys that run Patroni would wait for the
+        // candidate until it withdraws the request, which Patroni never does.
+        List<MemberStatus> tamada = candidates.stream().filter(m -> m.software() != null).toList();
+        if (tamada.isEmpty()) {
+            return new Answer.No(
+                    candidates.getFirst().name() + " runs Patroni and is not a synchronous standby");
+        }
         List<MemberName> able =
-                candidates.stream()
+                tamada.stream()
                         .filter(member -> AbsentStandbys.mayBeSynchronous(d, view, member))
                         .map(MemberStatus::name)
                         .toList();
         if (able.isEmpty()) {
             return new Answer.No(
-                    "the tags or the site of %s keep it from being a synchronous standby"
-                            .formatted(candidates.getFirst().name()));
+                    "the tags or the site of %s do not allow it to be a synchronous standby"
+                            .formatted(tamada.getFirst().name()));
         }
         Answer answer = SuccessionRules.ask(d, view, request.target(), null, true, mine, null);
         if (!(answer instanceof Answer.Yes(List<MemberName> healthy))) {
