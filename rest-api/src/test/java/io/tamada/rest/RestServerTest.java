@@ -628,6 +628,18 @@ class RestServerTest {
     }
 
     @Test
+    void aPauseIsReportedBeforeAnInvalidTime() throws Exception {
+        node.status = Statuses.of(node.status).config(Map.of("pause", true)).build();
+
+        Answer switchover = post("/switchover", "{\"leader\": \"pg0\", \"scheduled_at\": \"x\"}");
+        assertThat(switchover.status()).isEqualTo(400);
+        assertThat(switchover.body()).isEqualTo("Can't schedule switchover in the paused state");
+        Answer restart = post("/restart", "{\"schedule\": \"x\"}");
+        assertThat(restart.status()).isEqualTo(500);
+        assertThat(restart.body()).isEqualTo("Can't schedule restart in the paused state");
+    }
+
+    @Test
     void synchronousModeNarrowsTheChoice() throws Exception {
         write(new DcsEntry.Config(ConfigDocument.of(Map.of("synchronous_mode", true))));
         assertThat(post("/switchover", "{\"leader\": \"pg0\"}").body())

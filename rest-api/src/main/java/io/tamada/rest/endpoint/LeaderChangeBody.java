@@ -20,6 +20,9 @@ sealed interface LeaderChangeBody {
 
     record Invalid(int status, String text) implements LeaderChangeBody {}
 
+    /// Patroni reports a pause before it reads the scheduled time, so this case is separate.
+    record InvalidTime(int status, String text) implements LeaderChangeBody {}
+
     /// @param failover whether the path is `/failover`
     /// @param now wall time
     static LeaderChangeBody parse(
@@ -56,7 +59,7 @@ sealed interface LeaderChangeBody {
                 case Schedules.Result.At(var at) ->
                         schedule = new FailoverRequest.Schedule(Timestamps.iso(at), at.toInstant());
                 case Schedules.Result.Refused(int status, String text) -> {
-                    return new Invalid(status, text);
+                    return new InvalidTime(status, text);
                 }
             }
         }

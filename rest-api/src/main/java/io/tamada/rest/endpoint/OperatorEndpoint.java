@@ -1,5 +1,7 @@
 package io.tamada.rest.endpoint;
 
+import io.tamada.dcs.plan.internal.Plan;
+import io.tamada.dcs.plan.internal.MemberPlans;
 import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
@@ -46,19 +48,26 @@ final class OperatorEndpoint {
     Response restart(Request request) throws InterruptedException {
         return switch (Bodies.optional(request)) {
             case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var body) ->
-                    switch (RestartRequests.parse(
-                            body, node.status().settings().paused(), node.time().wall())) {
-                        case RestartRequests.Parsed.Refused(int status, var code, String text) ->
-                                Response.error(status, code, text);
-                        case RestartRequests.Parsed.Now(var filter) -> restartNow(filter);
-                        case RestartRequests.Parsed.Later(var filter, var at) ->
-                                asked(
-                                        new OperatorRequest.ScheduleRestart(filter, at),
-                                        Response.text(202, "Restart scheduled"),
-                                        "restart",
-                                        timeout(null));
-                    };
+            case Bodies.Body.Given(var body) -> restart(body);
+        };
+    }
+
+    private Response restart(Map<String, @Nullable Object> body) throws InterruptedException {
+        Plan.Refused refused =
+                MemberPlans.refusalOfRestart(node.status().settings(), body.containsKey("schedule"));
+        if (refused != null) {
+            return PlanEndpoint.response(refused);
+        }
+        return switch (RestartRequests.parse(body, node.time().wall())) {
+            case RestartRequests.Parsed.Refused(int status, String text) ->
+                    Response.error(status, ErrorCode.INVALID_REQUEST, text);
+            case RestartRequests.Parsed.Now(var filter) -> restartNow(filter);
+            case RestartRequests.Parsed.Later(var filter, var at) ->
+                    asked(
+                            new OperatorRequest.ScheduleRestart(filter, at),
+                            Response.text(202, "Restart scheduled"),
+                            "restart",
+                            timeout(null));
         };
     }
 

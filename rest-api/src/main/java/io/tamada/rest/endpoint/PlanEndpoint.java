@@ -161,6 +161,14 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
                                         : Response.error(409, ErrorCode.CONFLICT, Plan.CHANGED));
     }
 
+    /// Returns the response to a refused command, which is Patroni's if Patroni refuses it too.
+    static Response response(Plan.Refused refused) {
+        Plan.PatroniResponse patroni = refused.patroni();
+        return patroni == null
+                ? Response.error(412, refused.code(), refused.message())
+                : Response.error(patroni.status(), refused.code(), patroni.text());
+    }
+
     private @Nullable Response planned(
             Request request, BiFunction<Query, Plan, @Nullable Response> present)
             throws InterruptedException {

@@ -1,6 +1,5 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.internal.Values;
@@ -24,15 +23,11 @@ final class RestartRequests {
 
         record Later(RestartFilter filter, Instant at) implements Parsed {}
 
-        record Refused(int status, ErrorCode code, String text) implements Parsed {}
+        record Refused(int status, String text) implements Parsed {}
     }
 
     /// @param now wall time
-    static Parsed parse(Map<String, @Nullable Object> body, boolean paused, Instant now) {
-        if (paused && body.containsKey("schedule")) {
-            return new Parsed.Refused(
-                    500, ErrorCode.PAUSED, "Can't schedule restart in the paused state");
-        }
+    static Parsed parse(Map<String, @Nullable Object> body, Instant now) {
         RestartFilter filter = RestartFilter.NONE;
         Instant at = null;
         for (Map.Entry<String, @Nullable Object> e : body.entrySet()) {
@@ -42,7 +37,7 @@ final class RestartRequests {
                     switch (Schedules.parse("restart", value, now)) {
                         case Schedules.Result.At(var timestamp) -> at = timestamp.toInstant();
                         case Schedules.Result.Refused(int status, String text) -> {
-                            return new Parsed.Refused(status, ErrorCode.INVALID_REQUEST, text);
+                            return new Parsed.Refused(status, text);
                         }
                     }
                 }
@@ -98,7 +93,7 @@ final class RestartRequests {
     }
 
     private static Parsed.Refused bad(String text) {
-        return new Parsed.Refused(400, ErrorCode.INVALID_REQUEST, text);
+        return new Parsed.Refused(400, text);
     }
 
     /// Returns the error message for an invalid version, or null.

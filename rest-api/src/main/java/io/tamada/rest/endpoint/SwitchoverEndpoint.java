@@ -53,16 +53,24 @@ record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey)
         return switch (Bodies.required(http)) {
             case Bodies.Body.Bad(Response answer) -> answer;
             case Bodies.Body.Given(var body) ->
-                    switch (LeaderChangeBody.parse(failover, body, node.time().wall())) {
-                        case LeaderChangeBody.Invalid(int status, String text) ->
-                                Response.text(status, text);
-                        case LeaderChangeBody.Valid(FailoverRequest request) ->
-                                switch (store.read()) {
-                                    case ReadResult.Unknown(String problem) ->
-                                            StoreCommands.unreachable(problem);
-                                    case ReadResult.Seen(ClusterView view) ->
-                                            run(request, view, http.isAsked(Operations.ASYNC));
-                                };
+                    post(
+                            LeaderChangeBody.parse(failover, body, node.time().wall()),
+                            http.isAsked(Operations.ASYNC));
+        };
+    }
+
+    private Response post(LeaderChangeBody body, boolean async) throws InterruptedException {
+        return switch (body) {
+            case LeaderChangeBody.Invalid(int status, String text) ->
+                    Response.error(status, ErrorCode.INVALID_REQUEST, text);
+            case LeaderChangeBody.InvalidTime(int status, String text) ->
+                    node.status().settings().paused()
+                            ? PlanEndpoint.response(LeaderChangePlan.SCHEDULED_IN_PAUSE)
+                            : Response.error(status, ErrorCode.INVALID_REQUEST, text);
+            case LeaderChangeBody.Valid(FailoverRequest request) ->
+                    switch (store.read()) {
+                        case ReadResult.Unknown(String problem) -> StoreCommands.unreachable(problem);
+                        case ReadResult.Seen(ClusterView view) -> run(request, view, async);
                     };
         };
     }
@@ -102,17 +110,17 @@ record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey)
                                 || name.equals(request.target())
                                 || (request instanceof Switchover && view.leader().isHeldBy(name));
         Plan plan = new LeaderChangePlan(survey.fresh(view, settings, asked), request, true).plan();
-        if (!(plan instanceof Plan.Refused(ErrorCode code, String message, var patroni))) {
+        if (!(plan instanceof Plan.Refused refused)) {
             return null;
-        }
-        if (patroni == null) {
-            return Response.error(412, code, message);
         }
         // Patroni checks the members of a scheduled switchover only when it is due. A misspelled
         // site must not go unnoticed until then.
-        return request.isScheduled() && request.site() == null && patroni.status() == 412
-                ? null
-                : Response.error(patroni.status(), code, patroni.text());
+        boolean checkedLater =
+                request.isScheduled()
+                        && request.site() == null
+                        && refused.patroni() != null
+                        && refused.patroni().status() == 412;
+        return checkedLater ? null : PlanEndpoint.response(refused);
     }
 
     /// Polls until a new leader serves, the request is removed from the DCS, or the timeout

@@ -84,22 +84,21 @@ class RequestsTest {
                 "{\"schedule\": 5} | 422 | Unable to parse scheduled timestamp. It should be in an unambiguous format, e.g. ISO 8601",
             })
     void restartsAreRefused(String body, int status, String text) {
-        assertThat(RestartRequests.parse(Json.parseObject(body), false, NOW))
+        assertThat(RestartRequests.parse(Json.parseObject(body), NOW))
                 .isEqualTo(
                         new RestartRequests.Parsed.Refused(
-                                status, ErrorCode.INVALID_REQUEST, text));
+                                status, text));
     }
 
     @Test
     void restartsAreUnderstood() {
-        assertThat(RestartRequests.parse(Json.parseObject("{}"), true, NOW))
+        assertThat(RestartRequests.parse(Json.parseObject("{}"), NOW))
                 .isEqualTo(new RestartRequests.Parsed.Now(RestartFilter.NONE));
         assertThat(
                         RestartRequests.parse(
                                 Json.parseObject(
                                         "{\"role\": \"replica\", \"postgres_version\": \"15.4\", \"timeout\": \"2min\","
                                                 + " \"restart_pending\": true, \"schedule\": \"2050-01-01T12:00+02\"}"),
-                                false,
                                 NOW))
                 .isEqualTo(
                         new RestartRequests.Parsed.Later(
@@ -108,14 +107,8 @@ class RequestsTest {
                                 Instant.parse("2050-01-01T10:00:00Z")));
         assertThat(
                         RestartRequests.parse(
-                                Json.parseObject("{\"restart_pending\": false}"), false, NOW))
+                                Json.parseObject("{\"restart_pending\": false}"), NOW))
                 .isEqualTo(new RestartRequests.Parsed.Now(RestartFilter.NONE));
-        assertThat(RestartRequests.parse(Json.parseObject("{\"schedule\": \"x\"}"), true, NOW))
-                .isEqualTo(
-                        new RestartRequests.Parsed.Refused(
-                                500,
-                                ErrorCode.PAUSED,
-                                "Can't schedule restart in the paused state"));
     }
 
     @ParameterizedTest

@@ -39,6 +39,9 @@ public final class LeaderChangePlan {
                     "This cluster has no leader",
                     "leader name does not match");
 
+    public static final Refused SCHEDULED_IN_PAUSE =
+            paused("Can't schedule switchover in the paused state", false);
+
     private static final String NOT_SYNCHRONOUS = "candidate name does not match with sync_standby";
 
     private final HealthFacts facts;
@@ -103,7 +106,7 @@ public final class LeaderChangePlan {
         for (String reason : obstacle != null ? List.of(obstacle.message()) : objections()) {
             all.add(
                     new Consequence(
-                            WARNING, OBJECTION, "The leader would refuse it now: " + reason + "."));
+                            WARNING, OBJECTION, "The leader would refuse the request now: " + reason + "."));
         }
         return new Plan.Ready(steps(), all, basis);
     }
@@ -120,13 +123,11 @@ public final class LeaderChangePlan {
     // ---- refusals
 
     private @Nullable Refused invalidSwitchover(Switchover switchover) {
-        if (facts.settings().paused() && (request.isScheduled() || request.target() == null)) {
-            String text =
-                    request.isScheduled()
-                            ? "Can't schedule switchover in the paused state"
-                            : "Switchover is possible only to a specific candidate in a paused state";
-            return new Refused(
-                    ErrorCode.PAUSED, text, new PatroniResponse(400, text, !request.isScheduled()));
+        if (facts.settings().paused() && request.isScheduled()) {
+            return SCHEDULED_IN_PAUSE;
+        }
+        if (facts.settings().paused() && request.target() == null) {
+            return paused("Switchover is possible only to a specific candidate in a paused state", true);
         }
         MemberName leader = switchover.leader();
         if (leader.equals(request.target())) {
@@ -141,19 +142,17 @@ public final class LeaderChangePlan {
                             "leader name does not match");
         }
         MemberStatus key = view.leaderMember();
-        boolean patroni = key != null && key.software() == null && !facts.report(leader).isTamada();
-        if (patroni && switchover.maxGap() != null) {
+        if (key == null || !runsPatroni(key)) {
+            return null;
+        }
+        if (switchover.maxGap() != null) {
             return new Refused(
                     ErrorCode.UNSUPPORTED,
                     "The leader %s runs Patroni, which does not support a maximum gap"
                             .formatted(leader));
         }
         // A leader that does not know sites would switch over to any member.
-        if (patroni
-                && request.site() != null
-                && key != null
-                && key.site() == null
-                && !requested.isEmpty()) {
+        if (request.site() != null && key.site() == null && !requested.isEmpty()) {
             return new Refused(
                     ErrorCode.UNSUPPORTED,
                     "The leader %s has no site; name a candidate instead".formatted(leader));
@@ -171,7 +170,7 @@ public final class LeaderChangePlan {
             String why =
                     site != null
                             ? "site " + site + " has no candidate"
-                            : needsSynchronousStandby()
+                            : patroniChecksSyncKey()
                                     ? "can not find sync_standby"
                                     : candidates.ranked().isEmpty()
                                             ? "cluster does not have members except leader"
@@ -190,7 +189,7 @@ public final class LeaderChangePlan {
                 exists ? ErrorCode.INVALID_REQUEST : ErrorCode.NO_SUCH_MEMBER,
                 "Member %s does not exist in cluster %s or is tagged as nofailover"
                         .formatted(target, facts.cluster()),
-                needsSynchronousStandby() && !view.sync().value().lists(target)
+                patroniChecksSyncKey() && !isSynchronous(target)
                         ? NOT_SYNCHRONOUS
                         : exists
                                 ? impossible("no good candidates have been found")
@@ -201,7 +200,7 @@ public final class LeaderChangePlan {
     private @Nullable Refused obstacle() {
         if (makesSynchronous()) {
             if (request.target() == null && request.site() == null) {
-                return relayed(
+                return notSynchronous(
                         ErrorCode.NO_CANDIDATE,
                         "The cluster has no synchronous standby that may be promoted",
                         impossible("can not find sync_standby"));
@@ -213,20 +212,24 @@ public final class LeaderChangePlan {
                                 .filter(candidates::isAllowed)
                                 .map(MemberName::value)
                                 .collect(Collectors.joining(" or "));
-                return relayed(
+                return notSynchronous(
                         ErrorCode.INVALID_STATE,
                         "%s is not a synchronous standby, and %s%s"
                                 .formatted(
                                         requested.getFirst().name(),
                                         why,
-                                        eligible.isEmpty() ? "" : "; switch over to " + eligible),
+                                        eligible.isEmpty() ? "" : "; switch over to " + eligible + " instead"),
                         NOT_SYNCHRONOUS);
             }
         }
-        return askedByMember && requested.stream().noneMatch(this::isAdmitted)
+        List<MemberStatus> contenders =
+                patroniChecksSyncKey() && !makesSynchronous()
+                        ? requested.stream().filter(m -> isSynchronous(m.name())).toList()
+                        : requested;
+        return askedByMember && contenders.stream().noneMatch(this::isAdmitted)
                 ? relayed(
                         ErrorCode.NO_CANDIDATE,
-                        requested.stream()
+                        contenders.stream()
                                 .map(m -> m.name() + " " + candidates.describe(m.name()).summary())
                                 .collect(Collectors.joining("; ")),
                         impossible("no good candidates have been found"))
@@ -238,16 +241,26 @@ public final class LeaderChangePlan {
                 && candidates.rules().admits(request, answer);
     }
 
-    private boolean needsSynchronousStandby() {
+    private boolean isSynchronous(MemberName name) {
+        return view.sync().value().lists(name);
+    }
+
+    private boolean runsPatroni(MemberStatus member) {
+        return member.software() == null && !facts.report(member.name()).isTamada();
+    }
+
+    /// In quorum mode, Patroni's REST API accepts a switchover to any member, and its leader then
+    /// gives it up.
+    private boolean patroniChecksSyncKey() {
         return request instanceof Switchover
-                && (facts.settings().replication() instanceof ReplicationMode.Priority
-                        || candidates.rules().isSynchronous());
+                && facts.settings().replication() instanceof ReplicationMode.Priority;
     }
 
     /// Whether the leader first has to make a requested member synchronous.
     private boolean makesSynchronous() {
-        return needsSynchronousStandby()
-                && requested.stream().noneMatch(m -> view.sync().value().lists(m.name()));
+        return request instanceof Switchover
+                && (patroniChecksSyncKey() || candidates.rules().isSynchronous())
+                && requested.stream().noneMatch(m -> isSynchronous(m.name()));
     }
 
     /// Returns null if the leader can make a requested member synchronous.
@@ -257,18 +270,31 @@ public final class LeaderChangePlan {
         MemberStatus key = view.leaderMember();
         if (report.problem() == null
                 ? !report.makesCandidateSynchronous()
-                : key != null && key.software() == null) {
+                : key != null && runsPatroni(key)) {
             return "the leader %s runs %s, which cannot make it one"
                     .formatted(leader, report.isTamada() ? "an earlier release" : "Patroni");
         }
-        return requested.stream()
-                        .anyMatch(m -> MemberPlans.mayBeSynchronous(m, view, facts.settings()))
-                ? null
-                : "its tags or its site keep it from becoming one";
+        if (requested.stream()
+                .noneMatch(m -> MemberPlans.mayBeSynchronous(m, view, facts.settings()))) {
+            return "its tags or its site do not allow it to become one";
+        }
+        return requested.stream().allMatch(this::runsPatroni)
+                ? "a member that runs Patroni must already be one"
+                : null;
     }
 
     private String impossible(String why) {
         return action(request) + " is not possible: " + why;
+    }
+
+    private Refused notSynchronous(ErrorCode code, String message, String patroniText) {
+        return patroniChecksSyncKey()
+                ? relayed(code, message, patroniText)
+                : new Refused(code, message, new PatroniResponse(503, "Switchover failed", true));
+    }
+
+    private static Refused paused(String text, boolean isRelayed) {
+        return new Refused(ErrorCode.PAUSED, text, new PatroniResponse(400, text, isRelayed));
     }
 
     private static Refused refused(ErrorCode code, String message, String patroniText) {
@@ -312,13 +338,13 @@ public final class LeaderChangePlan {
                 new Consequence(
                         CRITICAL,
                         "may_lose_commits",
-                        "Commits that %s has not received are lost.".formatted(target)));
+                        "Commits that %s has not received will be lost.".formatted(target)));
         if (facts.serving() != null) {
             costs.add(
                     new Consequence(
                             WARNING,
                             "leader_stopped",
-                            facts.serving() + " is the leader now, and is stopped."));
+                            facts.serving() + " is still running as the leader, and will be stopped."));
         }
         if (candidates.rules().isSynchronous() && !view.sync().value().includes(target)) {
             costs.add(

@@ -4,6 +4,7 @@ import static io.tamada.dcs.plan.Consequence.Severity.CRITICAL;
 import static io.tamada.dcs.plan.Consequence.Severity.INFO;
 import static io.tamada.dcs.plan.Consequence.Severity.WARNING;
 
+import org.jspecify.annotations.Nullable;
 import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.dcs.health.internal.RestartOrder;
 import io.tamada.dcs.peer.ErrorCode;
@@ -42,9 +43,18 @@ public final class MemberPlans {
 
     /// Plans restarts in place, one at a time.
     public static Plan restart(HealthFacts facts, List<String> names, boolean scheduled) {
-        return scheduled && facts.settings().paused()
-                ? new Plan.Refused(ErrorCode.PAUSED, "Can't schedule restart in the paused state")
-                : new MemberPlans(facts).restart(names);
+        Plan refused = refusalOfRestart(facts.settings(), scheduled);
+        return refused != null ? refused : new MemberPlans(facts).restart(names);
+    }
+
+    /// Checks a restart without asking any member. Returns null if it is possible.
+    public static Plan.@Nullable Refused refusalOfRestart(
+            ClusterSettings settings, boolean scheduled) {
+        String text = "Can't schedule restart in the paused state";
+        return scheduled && settings.paused()
+                ? new Plan.Refused(
+                        ErrorCode.PAUSED, text, new Plan.PatroniResponse(500, text, false))
+                : null;
     }
 
     /// Plans clones that run at the same time.

@@ -2,6 +2,7 @@ package io.tamada.dcs.plan.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Objects;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.dcs.peer.ErrorCode;
@@ -65,7 +66,7 @@ class PlansTest {
     private void standby(MemberName name, long position, String tags) {
         report(
                 name,
-                "'role': 'replica', 'replication_state': 'streaming', 'xlog': {'received_location': %d}, 'tags': {%s}"
+                "'role': 'replica', 'replication_state': 'streaming', 'xlog': {'received_location': %d}, 'tags': {%s}, 'tamada': {}"
                         .formatted(position, tags));
     }
 
@@ -152,7 +153,7 @@ class PlansTest {
         assertThat(((Plan.Ready) MemberPlans.restart(facts(), List.of("c"), false)).token())
                 .isEqualTo(restart);
         assertThat(ready(new Switchover(A, B, null)).consequences().getLast().message())
-                .startsWith("The leader would refuse it now: b is 8000000 bytes behind");
+                .startsWith("The leader would refuse the request now: b is 8000000 bytes behind");
     }
 
     @Test
@@ -195,7 +196,7 @@ class PlansTest {
                 "quorum | 'tamada': {} | \"\" | the leader a runs an earlier release, which cannot make it one",
                 "true | "
                         + CURRENT
-                        + " | 'nosync': true | its tags or its site keep it from becoming one",
+                        + " | 'nosync': true | its tags or its site do not allow it to become one",
             })
     void aCandidateThatCannotBecomeSynchronousIsRefusedForGood(
             String mode, String software, String tags, String why) {
@@ -207,12 +208,44 @@ class PlansTest {
                 .isEqualTo(
                         new Plan.Refused(
                                 ErrorCode.INVALID_STATE,
-                                "c is not a synchronous standby, and " + why + "; switch over to b",
-                                new Plan.PatroniResponse(
-                                        412,
-                                        "candidate name does not match with sync_standby",
-                                        true)));
+                                "c is not a synchronous standby, and " + why + "; switch over to b instead",
+                                mode.equals("quorum")
+                                        ? new Plan.PatroniResponse(503, "Switchover failed", true)
+                                        : new Plan.PatroniResponse(
+                                                412,
+                                                "candidate name does not match with sync_standby",
+                                                true)));
         assertThat(plan(new Switchover(A, C, LATER))).isInstanceOf(Plan.Ready.class);
+    }
+
+    private String patroniText(FailoverRequest request) {
+        return Objects.requireNonNull(((Plan.Refused) plan(request)).patroni()).text();
+    }
+
+    @Test
+    void aCandidateThatRunsPatroniMustBeSynchronousAlready() {
+        synchronous(true, B);
+        report(C, "'role': 'replica', 'patroni': {}");
+
+        assertThat(patroniText(new Switchover(A, C, null)))
+                .isEqualTo("candidate name does not match with sync_standby");
+    }
+
+    @Test
+    void inQuorumModeAnUnknownCandidateIsReportedAsSuch() {
+        synchronous("quorum", B, C);
+
+        assertThat(patroniText(new Switchover(A, MemberName.of("x"), null)))
+                .isEqualTo("candidate does not exists");
+    }
+
+    @Test
+    void withoutACandidateOnlyTheSynchronousStandbysCount() {
+        synchronous(true, B);
+        reports.remove(B);
+
+        assertThat(patroniText(new Switchover(A, null, null)))
+                .isEqualTo("switchover is not possible: no good candidates have been found");
     }
 
     @Test
