@@ -63,15 +63,14 @@ public final class Operation<P> {
         return this;
     }
 
-    /// Returns what a switchover, failover, restart or reinitialization would cost. If it has a
-    /// further cost by the time of [#start()] or [#run()], or is no longer possible, nothing is
-    /// changed, and the result has [Reason#CONFLICT]. Prepare it again then.
+    /// Returns the consequences of a switchover, failover, restart or reinitialization. [#start()]
+    /// and [#run()] check them again. If there is a new one, or the operation is no longer
+    /// possible, they change nothing and return [Reason#CONFLICT]; prepare it again then.
     public List<Consequence> consequences() {
         return confirmed.consequences();
     }
 
-    /// Lets the operation run even if its [#consequences()] have changed, for a caller that asks
-    /// nobody.
+    /// Lets the operation run even if its plan has changed. Use it if nobody confirms the plan.
     public Operation<P> force() {
         planAgain = null;
         return this;

@@ -82,11 +82,9 @@ public final class Operations {
     public Operation<ClusterSnapshot> switchover(ClusterSnapshot seen, SwitchoverRequest request) {
         ClusterAccess access = calls.get();
         LeaderChange change = new LeaderChange(access, seen.fromDcs());
-        if (change.hasLeader(request)) {
-            change.requireSameLeader();
-            return Operation.already(access, seen, change.leadsAlready());
-        }
-        return changeLeader(change, seen, change.toStore(request));
+        return change.hasLeader(request)
+                ? leadsAlready(change, seen)
+                : changeLeader(change, seen, change.toStore(request));
     }
 
     /// Prepares a failover to a member of this snapshot. [Operation#start()] does not wait if the
@@ -94,12 +92,16 @@ public final class Operations {
     public Operation<ClusterSnapshot> failover(ClusterSnapshot seen, String candidate) {
         ClusterAccess access = calls.get();
         LeaderChange change = new LeaderChange(access, seen.fromDcs());
-        if (change.hasLeader(SwitchoverRequest.to(candidate))) {
-            change.requireSameLeader();
-            return Operation.already(access, seen, change.leadsAlready());
-        }
-        return changeLeader(
-                change, seen, new FailoverRequest.Failover(ClusterAccess.name(candidate)));
+        return change.hasLeader(SwitchoverRequest.to(candidate))
+                ? leadsAlready(change, seen)
+                : changeLeader(
+                        change, seen, new FailoverRequest.Failover(ClusterAccess.name(candidate)));
+    }
+
+    private static Operation<ClusterSnapshot> leadsAlready(
+            LeaderChange change, ClusterSnapshot seen) {
+        change.requireSameLeader();
+        return Operation.already(change.access(), seen, change.leadsAlready());
     }
 
     private Operation<ClusterSnapshot> changeLeader(
@@ -212,20 +214,19 @@ public final class Operations {
         boolean scheduled = restart.options.at() != null;
         List<MemberStatus> all =
                 groups.stream().flatMap(group -> group.members().stream()).filter(chosen).toList();
-        Function<List<GroupView>, Plan> plan =
-                now ->
+        Supplier<Plan> plan =
+                () ->
                         access.plan(
-                                now,
+                                access.dcs().readAll(),
                                 all,
                                 _ -> shown,
                                 (facts, names) -> MemberPlans.restart(facts, names, scheduled));
-        Supplier<Plan> planAgain = () -> plan.apply(access.dcs().readAll());
         if (scheduled) {
             return new Operation<>(
                             access,
                             all,
                             () -> members.schedule(all, call, restart.replacesScheduled))
-                    .planned(plan.apply(groups), planAgain)
+                    .planned(plan.get(), plan)
                     .repeatable(true);
         }
         boolean pendingOnly = restart.options.pendingOnly();
@@ -238,7 +239,7 @@ public final class Operations {
                         access,
                         order.stream().map(RestartOrder::member).toList(),
                         () -> members.restartInOrder(order, call))
-                .planned(plan.apply(groups), planAgain)
+                .planned(plan.get(), plan)
                 .then(result ->
                         pendingOnly && result.isSuccess()
                                 ? Results.worse(wait.result(), result)
@@ -255,12 +256,19 @@ public final class Operations {
     }
 
     /// Prepares a rolling restart, once the members have applied the configuration. It is invalid
-    /// if it remains unknown whether a member needs a restart.
+    /// if it remains unknown whether a member needs a restart. If other steps are needed by the
+    /// time it runs, nothing is changed, and the result has [Reason#CONFLICT].
     public Operation<List<RestartStep>> rollingRestart(RollingRestartOptions options) {
         ClusterAccess access = calls.get();
         RollingRestart restart = new RollingRestart(access, options);
         List<RestartStep> steps = restart.plan();
-        return new Operation<>(access, steps, () -> restart.run(steps));
+        return new Operation<>(access, steps, () -> restart.run(steps))
+                .planned(exactly(steps), () -> exactly(restart.plan()));
+    }
+
+    /// A step that is no longer needed also makes this plan stale, because it would still be taken.
+    private static Plan exactly(List<RestartStep> steps) {
+        return new Plan.Ready(List.of(), List.of(), List.of(steps.toString()));
     }
 
     /// Prepares new clones of standbys. [Operation#start()] does not wait for the clones. The

@@ -102,6 +102,15 @@ class ConfirmedPlanTest {
     }
 
     @Test
+    void aScriptForPatronictlIsNotAskedAgain() {
+        bench.api("pg1").effect("GET /patroni", () -> bench.key("failover", SCHEDULED));
+
+        bench.asPatronictl().run("switchover --leader pg0 --candidate pg1 --scheduled now", "y");
+
+        assertThat(bench.api("pg0").commands()).hasSize(1);
+    }
+
+    @Test
     void aPreparedCloneDoesNotStartIfCommitsWouldBlockMeanwhile() {
         synchronous("pg1");
         try (ClusterClient client = bench.client()) {
@@ -133,7 +142,7 @@ class ConfirmedPlanTest {
             assertThat(result.isRetriable()).isFalse();
             assertThat(result.message())
                     .startsWith("412, candidate name does not match with sync_standby\n")
-                    .endsWith("switch over to pg1");
+                    .endsWith("switch over to pg1 instead");
         }
     }
 

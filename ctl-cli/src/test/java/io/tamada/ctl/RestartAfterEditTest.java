@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.client.ClusterClient;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
+import io.tamada.client.Reason;
 import io.tamada.client.RestartOptions;
 import io.tamada.client.RollingRestartOptions;
 import java.nio.file.Path;
@@ -174,6 +175,31 @@ class RestartAfterEditTest {
                     .isEqualTo(Outcome.DONE);
         }
         assertThat(bench.valueOf("asked")).contains("max_connections");
+    }
+
+    @Test
+    void aRestartThatBecomesPendingDuringTheWaitIsPartOfTheFirstPlan() {
+        membersApplyIt();
+
+        Bench.Ran ran = bench.run("restart batman pg0 --scheduled now", "y", "");
+
+        assertThat(ran.err()).doesNotContain("The cluster has changed");
+        assertThat(bench.api("pg0").commands()).containsExactly("POST /restart {}");
+    }
+
+    @Test
+    void aRollingRestartDoesNotTakeStepsThatAreOutdated() {
+        membersApplyIt();
+        try (ClusterClient client = bench.client()) {
+            var restart = client.prepare().rollingRestart(RollingRestartOptions.NEEDED);
+            assertThat(restart.plan()).hasSize(2);
+            // Somebody else restarts the standby.
+            bench.applied(bench.api("pg1"), NOTHING, "");
+            publish("pg1", "running", NOTHING);
+
+            assertThat(restart.run().reason()).isEqualTo(Reason.CONFLICT);
+        }
+        assertThat(bench.api("pg1").commands()).isEmpty();
     }
 
     @Test

@@ -73,7 +73,8 @@ class SwitchoverCommandTest {
                         "members/pg1",
                         "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\",\"timeline\":1}");
         Bench.Ran ran = bench.run("switchover --dry-run --candidate pg1");
-        assertThat(ran.out()).contains("The leader would refuse the request now: pg1 receives no WAL");
+        assertThat(ran.out())
+                .contains("The leader would refuse the request now: pg1 receives no WAL");
         assertThat(ran.err())
                 .isEqualTo("Error: The switchover would be refused; nothing was changed\n");
         assertThat(ran.code()).isEqualTo(1);

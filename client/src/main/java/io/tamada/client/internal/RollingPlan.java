@@ -3,6 +3,7 @@ package io.tamada.client.internal;
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.Reason;
 import io.tamada.client.RestartStep;
+import io.tamada.dcs.plan.internal.LeaderChangePlan;
 import io.tamada.dcs.plan.internal.MemberPlans;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PendingRestart;
@@ -25,7 +26,7 @@ public record RollingPlan(GroupView view, List<MemberStatus> needed) {
     /// @throws InvalidRequest if the cluster is not healthy enough for a rolling restart
     List<RestartStep> steps() {
         if (view.leader() == null) {
-            throw new InvalidRequest(Reason.NO_LEADER, "This cluster has no leader");
+            throw new InvalidRequest(Reason.NO_LEADER, LeaderChangePlan.NO_LEADER.message());
         }
         if (needed.isEmpty()) {
             return List.of();

@@ -32,11 +32,16 @@ record Confirmation(Ctl ctl, boolean force, String action) {
         }
     }
 
+    /// A script for `patronictl` has no answers for a second round of questions.
+    boolean asksAgain() {
+        return !force && !ctl.asPatronictl();
+    }
+
     /// @param wait whether to wait until the operation has ended
     OperationResult run(Operation<?> operation, boolean wait) {
-        Operation<?> planned = force ? operation.force() : operation;
+        Operation<?> planned = asksAgain() ? operation : operation.force();
         OperationResult result = wait ? planned.run() : planned.start();
-        if (!force && result.reason() == Reason.CONFLICT && result.changed() == Changed.NO) {
+        if (asksAgain() && result.reason() == Reason.CONFLICT && result.changed() == Changed.NO) {
             throw new Outdated();
         }
         return result;

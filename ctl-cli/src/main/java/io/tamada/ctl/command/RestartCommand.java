@@ -165,7 +165,8 @@ final class RestartCommand extends CtlCommand {
         if (!answer.isEmpty()) {
             Operation<?> confirmed = restart;
             restart = prepare(choice, chosen, at, answer);
-            if (!confirmed.consequences().containsAll(restart.consequences())) {
+            if (confirmation.asksAgain()
+                    && !confirmed.consequences().containsAll(restart.consequences())) {
                 throw new Confirmation.Outdated();
             }
         }
@@ -216,8 +217,9 @@ final class RestartCommand extends CtlCommand {
             console().line("Nothing was changed");
             return Outcome.DONE;
         }
-        MemberChoice.confirm(ctl, force, "restart", "Are you sure you want to take these steps?");
-        return report(required(restart.run()));
+        Confirmation confirmation = new Confirmation(ctl, force, "restart");
+        confirmation.ask(restart, "Are you sure you want to take these steps?");
+        return report(required(confirmation.run(restart, true)));
     }
 
     private List<MemberStatus> narrowed(List<MemberStatus> chosen, boolean immediate) {

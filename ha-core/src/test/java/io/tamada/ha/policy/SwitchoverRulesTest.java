@@ -7,7 +7,6 @@ import static io.tamada.ha.policy.Given.standby;
 import static io.tamada.ha.policy.Given.streaming;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.model.ControlData;
@@ -18,6 +17,7 @@ import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.Versioned;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.questions.election.Candidates;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.policy.state.SteppingDown;

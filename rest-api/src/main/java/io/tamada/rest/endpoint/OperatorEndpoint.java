@@ -1,8 +1,8 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.plan.internal.Plan;
-import io.tamada.dcs.plan.internal.MemberPlans;
 import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.dcs.plan.internal.MemberPlans;
+import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.OperatorRequest;
@@ -54,7 +54,8 @@ final class OperatorEndpoint {
 
     private Response restart(Map<String, @Nullable Object> body) throws InterruptedException {
         Plan.Refused refused =
-                MemberPlans.refusalOfRestart(node.status().settings(), body.containsKey("schedule"));
+                MemberPlans.refusalOfRestart(
+                        node.status().settings(), body.containsKey("schedule"));
         if (refused != null) {
             return PlanEndpoint.response(refused);
         }

@@ -69,7 +69,8 @@ record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey)
                             : Response.error(status, ErrorCode.INVALID_REQUEST, text);
             case LeaderChangeBody.Valid(FailoverRequest request) ->
                     switch (store.read()) {
-                        case ReadResult.Unknown(String problem) -> StoreCommands.unreachable(problem);
+                        case ReadResult.Unknown(String problem) ->
+                                StoreCommands.unreachable(problem);
                         case ReadResult.Seen(ClusterView view) -> run(request, view, async);
                     };
         };

@@ -3,7 +3,6 @@ package io.tamada.rest.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
-import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
@@ -85,9 +84,7 @@ class RequestsTest {
             })
     void restartsAreRefused(String body, int status, String text) {
         assertThat(RestartRequests.parse(Json.parseObject(body), NOW))
-                .isEqualTo(
-                        new RestartRequests.Parsed.Refused(
-                                status, text));
+                .isEqualTo(new RestartRequests.Parsed.Refused(status, text));
     }
 
     @Test
@@ -105,9 +102,7 @@ class RequestsTest {
                                 new RestartFilter(
                                         MemberRole.REPLICA, "15.4", true, Duration.ofMinutes(2)),
                                 Instant.parse("2050-01-01T10:00:00Z")));
-        assertThat(
-                        RestartRequests.parse(
-                                Json.parseObject("{\"restart_pending\": false}"), NOW))
+        assertThat(RestartRequests.parse(Json.parseObject("{\"restart_pending\": false}"), NOW))
                 .isEqualTo(new RestartRequests.Parsed.Now(RestartFilter.NONE));
     }
 

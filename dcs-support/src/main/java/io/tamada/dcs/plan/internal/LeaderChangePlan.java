@@ -106,7 +106,9 @@ public final class LeaderChangePlan {
         for (String reason : obstacle != null ? List.of(obstacle.message()) : objections()) {
             all.add(
                     new Consequence(
-                            WARNING, OBJECTION, "The leader would refuse the request now: " + reason + "."));
+                            WARNING,
+                            OBJECTION,
+                            "The leader would refuse the request now: " + reason + "."));
         }
         return new Plan.Ready(steps(), all, basis);
     }
@@ -127,7 +129,8 @@ public final class LeaderChangePlan {
             return SCHEDULED_IN_PAUSE;
         }
         if (facts.settings().paused() && request.target() == null) {
-            return paused("Switchover is possible only to a specific candidate in a paused state", true);
+            return paused(
+                    "Switchover is possible only to a specific candidate in a paused state", true);
         }
         MemberName leader = switchover.leader();
         if (leader.equals(request.target())) {
@@ -218,7 +221,9 @@ public final class LeaderChangePlan {
                                 .formatted(
                                         requested.getFirst().name(),
                                         why,
-                                        eligible.isEmpty() ? "" : "; switch over to " + eligible + " instead"),
+                                        eligible.isEmpty()
+                                                ? ""
+                                                : "; switch over to " + eligible + " instead"),
                         NOT_SYNCHRONOUS);
             }
         }
@@ -344,7 +349,8 @@ public final class LeaderChangePlan {
                     new Consequence(
                             WARNING,
                             "leader_stopped",
-                            facts.serving() + " is still running as the leader, and will be stopped."));
+                            facts.serving()
+                                    + " is still running as the leader, and will be stopped."));
         }
         if (candidates.rules().isSynchronous() && !view.sync().value().includes(target)) {
             costs.add(

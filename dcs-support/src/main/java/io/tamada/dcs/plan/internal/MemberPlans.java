@@ -4,7 +4,6 @@ import static io.tamada.dcs.plan.Consequence.Severity.CRITICAL;
 import static io.tamada.dcs.plan.Consequence.Severity.INFO;
 import static io.tamada.dcs.plan.Consequence.Severity.WARNING;
 
-import org.jspecify.annotations.Nullable;
 import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.dcs.health.internal.RestartOrder;
 import io.tamada.dcs.peer.ErrorCode;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Plans the restart and the reinitialization of members. What depends on the state of a member's
 /// server, such as the conditions of a restart, is left to its agent.

@@ -2,7 +2,6 @@ package io.tamada.dcs.plan.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Objects;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.dcs.peer.ErrorCode;
@@ -23,6 +22,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -208,7 +208,9 @@ class PlansTest {
                 .isEqualTo(
                         new Plan.Refused(
                                 ErrorCode.INVALID_STATE,
-                                "c is not a synchronous standby, and " + why + "; switch over to b instead",
+                                "c is not a synchronous standby, and "
+                                        + why
+                                        + "; switch over to b instead",
                                 mode.equals("quorum")
                                         ? new Plan.PatroniResponse(503, "Switchover failed", true)
                                         : new Plan.PatroniResponse(

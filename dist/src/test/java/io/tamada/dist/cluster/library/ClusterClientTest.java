@@ -61,40 +61,105 @@ class ClusterClientTest {
                 ClusterClient.fromConfig(cluster.members().getFirst().configuration()).open());
     }
 
-    /// The client, `tamadactl`, the REST command and the console's plan refuse for the same reason.
-    private static void assertAllRefuse(
-            Cluster cluster, ClusterClient client, String candidate, boolean later, Reason reason)
+    /// Asserts that `tamadactl`, the REST command and the console's plan refuse as the client has.
+    ///
+    /// @param command the arguments of `tamadactl`
+    /// @param plan the query of `GET /plan`
+    private static void assertOthersRefuse(
+            Cluster cluster,
+            OperationResult refusal,
+            String command,
+            String path,
+            Map<String, Object> body,
+            String plan)
             throws Exception {
-        Member leader = cluster.awaitPrimary();
-        String at = later ? "2100-01-01T00:00:00Z" : "";
-        String code = reason.name().toLowerCase(Locale.ROOT);
+        assertThat(cluster.control("", (command + " --force").split(" ")).err())
+                .contains(refusal.message());
+        assertRestRefuses(cluster.awaitPrimary(), refusal, path, body, plan);
+    }
 
-        OperationResult result =
-                client.switchover(
-                        new SwitchoverRequest(
-                                candidate, later ? OffsetDateTime.parse(at) : null, null));
-        assertRefused(result, reason);
-        assertThat(
-                        cluster.control(
-                                        "",
-                                        "switchover",
-                                        "--force",
-                                        "--candidate",
-                                        candidate,
-                                        "--scheduled",
-                                        later ? at : "now")
-                                .err())
-                .contains(result.message());
-        Map<String, Object> body =
-                Map.of("leader", leader.name(), "candidate", candidate, "scheduled_at", at);
-        assertThat(leader.rest().post("/switchover", body).headers().firstValue("Tamada-Error"))
+    private static void assertRestRefuses(
+            Member leader,
+            OperationResult refusal,
+            String path,
+            Map<String, Object> body,
+            String plan)
+            throws Exception {
+        String code = refusal.reason().name().toLowerCase(Locale.ROOT);
+        assertThat(leader.rest().post(path, body).headers().firstValue("Tamada-Error"))
                 .hasValue(code);
-        assertThat(
-                        leader.rest()
-                                .read(
-                                        "/plan?action=switchover&candidate=%s&scheduled=%s"
-                                                .formatted(candidate, later)))
-                .contains("\"possible\": false", code, result.message());
+        assertThat(leader.rest().read("/plan?" + plan))
+                .contains("\"possible\": false", code, refusal.message());
+    }
+
+    private static void assertAllRefuseWrongMembers(
+            Cluster cluster, ClusterClient client, String leader) throws Exception {
+        OperationResult switchover = client.switchover(SwitchoverRequest.to("nobody"));
+        assertRefused(switchover, Reason.NO_SUCH_MEMBER);
+        assertOthersRefuse(
+                cluster,
+                switchover,
+                "switchover --candidate nobody",
+                "/switchover",
+                Map.of("leader", leader, "candidate", "nobody"),
+                "action=switchover&candidate=nobody");
+
+        OperationResult failover = client.failover("nobody");
+        assertRefused(failover, Reason.NO_SUCH_MEMBER);
+        assertOthersRefuse(
+                cluster,
+                failover,
+                "failover --candidate nobody",
+                "/failover",
+                Map.of("candidate", "nobody"),
+                "action=failover&candidate=nobody");
+
+        OperationResult removal = client.removeMember(leader);
+        assertRefused(removal, Reason.IS_LEADER);
+        assertOthersRefuse(
+                cluster,
+                removal,
+                "remove-member demo " + leader,
+                "/remove-member",
+                Map.of("member", leader),
+                "action=remove_member&member=" + leader);
+
+        // Like patronictl, tamadactl does not offer the leader for this at all.
+        OperationResult clone = client.reinitialize(leader, false);
+        assertRefused(clone, Reason.IS_LEADER);
+        assertRestRefuses(
+                cluster.awaitPrimary(),
+                clone,
+                "/reinitialize",
+                Map.of("force", false),
+                "action=reinitialize&member=" + leader);
+    }
+
+    private static void assertAllRefuseToScheduleInAPause(
+            Cluster cluster, ClusterClient client, String leader, String standby) throws Exception {
+        String at = "2100-01-01T00:00:00Z";
+        OperationResult switchover =
+                client.switchover(
+                        SwitchoverRequest.to(standby).scheduledAt(OffsetDateTime.parse(at)));
+        assertRefused(switchover, Reason.PAUSED);
+        assertOthersRefuse(
+                cluster,
+                switchover,
+                "switchover --candidate " + standby + " --scheduled " + at,
+                "/switchover",
+                Map.of("leader", leader, "candidate", standby, "scheduled_at", at),
+                "action=switchover&scheduled=true&candidate=" + standby);
+
+        OperationResult restart =
+                client.restart(leader, new RestartOptions(false, null, OffsetDateTime.parse(at)));
+        assertRefused(restart, Reason.PAUSED);
+        assertOthersRefuse(
+                cluster,
+                restart,
+                "restart demo " + leader + " --scheduled " + at,
+                "/restart",
+                Map.of("schedule", at),
+                "action=restart&scheduled=true&member=" + leader);
     }
 
     @Test
@@ -105,10 +170,9 @@ class ClusterClientTest {
         List<ClusterState> seen = new CopyOnWriteArrayList<>();
         clusters.closing(client.watch(seen::add));
 
-        assertAllRefuse(cluster, client, "nobody", false, Reason.NO_SUCH_MEMBER);
+        assertAllRefuseWrongMembers(cluster, client, first);
         assertThat(client.failover(first).reason()).isEqualTo(Reason.ALREADY_DONE);
         assertRefused(client.restart("nobody", RestartOptions.NOW), Reason.NO_SUCH_MEMBER);
-        assertRefused(client.reinitialize(first, false), Reason.IS_LEADER);
         assertRefused(client.editConfig(Map.of("ttl", "soon")), Reason.INVALID_CONFIG);
         assertThat(client.resume().reason()).isEqualTo(Reason.ALREADY_DONE);
         assertThat(client.pause().outcome()).isEqualTo(Outcome.DONE);
@@ -119,7 +183,7 @@ class ClusterClientTest {
                         .findFirst()
                         .orElseThrow()
                         .name();
-        assertAllRefuse(cluster, client, asynchronous, true, Reason.PAUSED);
+        assertAllRefuseToScheduleInAPause(cluster, client, first, asynchronous);
         assertThat(client.resume().outcome()).isEqualTo(Outcome.DONE);
         assertThat(
                         client.switchover(

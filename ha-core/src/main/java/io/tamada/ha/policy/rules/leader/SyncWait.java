@@ -77,7 +77,8 @@ record SyncWait(
         List<MemberStatus> tamada = candidates.stream().filter(m -> m.software() != null).toList();
         if (tamada.isEmpty()) {
             return new Answer.No(
-                    candidates.getFirst().name() + " runs Patroni and is not a synchronous standby");
+                    candidates.getFirst().name()
+                            + " runs Patroni and is not a synchronous standby");
         }
         List<MemberName> able =
                 tamada.stream()
