@@ -482,7 +482,7 @@ public final class Operations {
     private static OperationResult deleteAll(ClusterAccess access, GroupView before) {
         return switch (access.dcs().deleteAll()) {
             case WriteResult.Applied _ ->
-                    before.exists()
+                    before.hasKeys()
                             ? Results.done("")
                             : Results.refused(access.dcs().noSuchCluster());
             case WriteResult.Refused(String reason) ->

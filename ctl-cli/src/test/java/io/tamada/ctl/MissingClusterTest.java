@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -173,6 +174,33 @@ class MissingClusterTest {
     @Test
     void watchShowsTheClusterOnceItHasBeenCreated() {
         assertThat(bench.whileWaiting(1, bench::pair).run("watch batman").out()).contains("pg0");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    status   | {"optime": 100}
+                    sync     | {"leader": "pg0", "sync_standby": "pg1"}
+                    failsafe | {"pg0": "http://127.0.0.1:8008/patroni"}
+                    failover | {"member": "pg1"}
+                    history  | [[1, 100, "no recovery target specified"]]
+                    config   | not JSON
+                    """)
+    void removeDeletesTheLastKeyOfACluster(String key, String value) {
+        bench.key(key, value);
+
+        assertThat(bench.run("remove batman", "batman", "Yes I am aware").code()).isZero();
+        assertThat(bench.store("/service/batman").entries()).isEmpty();
+    }
+
+    @Test
+    void patronictlHasNoSwitchoverToFlush() {
+        Bench.Ran ran = bench.asPatronictl().run("flush batman switchover");
+
+        assertThat(ran.out()).isEqualTo("No pending scheduled switchover\n");
+        assertThat(ran.code()).isZero();
     }
 
     @Test

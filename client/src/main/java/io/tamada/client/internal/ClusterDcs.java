@@ -158,7 +158,7 @@ public final class ClusterDcs implements AutoCloseable {
     ///
     /// @throws ClientException.InvalidRequest if the cluster does not exist
     public void requireCluster() {
-        if (!found && !read().exists() && readAll().stream().noneMatch(GroupView::exists)) {
+        if (!found && !read().hasKeys() && readAll().stream().noneMatch(GroupView::exists)) {
             throw noSuchCluster();
         }
     }

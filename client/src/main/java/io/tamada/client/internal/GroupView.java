@@ -2,6 +2,7 @@ package io.tamada.client.internal;
 
 import io.tamada.ha.limits.UnreadConfig;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Initialization;
@@ -36,13 +37,25 @@ public record GroupView(
         return new GroupView(group, view, ClusterSettings.of(config), true);
     }
 
-    /// Whether the DCS has any trace of the cluster or group.
+    /// Whether the cluster or group has a member, a leader, a configuration or an initialize key.
     public boolean exists() {
         return !view.members().isEmpty()
                 || view.leaderName() != null
                 || view.config() != null
                 || view.unreadConfig() != null
                 || !(view.initialization() instanceof Initialization.Absent);
+    }
+
+    /// Like [#exists], but a key that an incomplete removal has left is enough.
+    public boolean hasKeys() {
+        return exists()
+                || !view.status().equals(ClusterStatus.UNKNOWN)
+                || !view.sync().revision().equals(ClusterView.ABSENT)
+                || !view.failsafe().revision().equals(ClusterView.ABSENT)
+                || view.failover() != null
+                || view.history() != null
+                || view.upgrade() != null
+                || !view.problems().isEmpty();
     }
 
     public List<MemberStatus> members() {

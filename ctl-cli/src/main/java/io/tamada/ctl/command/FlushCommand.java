@@ -103,6 +103,10 @@ final class FlushCommand extends CtlCommand {
 
     private Outcome switchover() {
         ClusterClient target = ctl.open(addressed().cluster(), group);
+        if (!ctl.exitsStrictly() && !target.snapshot().exists()) {
+            console().line("No pending scheduled switchover");
+            return Outcome.DONE;
+        }
         Operation<ClusterSnapshot> cancellation = target.prepare().cancelSwitchover();
         OperationResult result = required(cancellation.run());
         if (ctl.asPatronictl()
