@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ public final class Catalogue {
     public static final List<String> FIRST_DYNAMIC = List.of("bootstrap", "dcs");
 
     private final List<Setting> settings;
+    private final List<Setting> secretsWithFiles;
     private final Set<String> sections;
     private final Branch localRoot = new Branch();
     private final Branch dynamicRoot = new Branch();
@@ -57,10 +59,14 @@ public final class Catalogue {
         new TreeMap<>(stores)
                 .forEach(
                         (section, described) -> all.addAll(BackendSettings.of(section, described)));
+        // A backend may have a setting of that name already, and then reads the file itself.
+        List<String> names = all.stream().map(Setting::name).toList();
+        Predicate<Setting> hasFile = each -> each.secret() && !names.contains(each.file().name());
+        secretsWithFiles = all.stream().filter(hasFile).toList();
         settings =
                 all.stream()
                         .flatMap(each ->
-                                each.secret() ? Stream.of(each, each.file()) : Stream.of(each))
+                                hasFile.test(each) ? Stream.of(each, each.file()) : Stream.of(each))
                         .toList();
         for (Setting setting : settings) {
             if (setting.layer() != Layer.DYNAMIC) {
@@ -87,6 +93,11 @@ public final class Catalogue {
     /// Returns all settings in documentation order.
     public List<Setting> settings() {
         return settings;
+    }
+
+    /// Returns the secrets that [SecretFiles] can read from a file.
+    List<Setting> secretsWithFiles() {
+        return secretsWithFiles;
     }
 
     /// Returns the section names of the available DCS providers.

@@ -27,10 +27,10 @@ final class SecretFiles {
     static PlacedDocument read(Catalogue catalogue, PlacedDocument given, Findings findings) {
         String store = catalogue.storeOf(given.document());
         PlacedDocument result = given;
-        for (Setting setting : catalogue.settings()) {
+        for (Setting setting : catalogue.secretsWithFiles()) {
             String section = setting.path().getFirst();
             boolean unused = catalogue.stores().contains(section) && !section.equals(store);
-            if (setting.secret() && !unused) {
+            if (!unused) {
                 result = read(setting, result, findings);
             }
         }

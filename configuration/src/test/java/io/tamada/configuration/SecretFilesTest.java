@@ -2,6 +2,9 @@ package io.tamada.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.ha.dcs.StoreSetting;
+import io.tamada.ha.dcs.StoreSetting.Kind;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.testkit.internal.ShelfConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,6 +65,30 @@ class SecretFilesTest {
         assertThat(local.findings()).isEmpty();
         assertThat(local.document().section("shelf").root())
                 .isEqualTo(Map.of("host", "10.0.0.9", "password", "from-file"));
+    }
+
+    @Test
+    void aBackendKeepsItsOwnSettingOfThatName() {
+        Catalogue catalogue =
+                new Catalogue(
+                        Map.of(
+                                "vault",
+                                List.of(
+                                        StoreSetting.of("token", Kind.TEXT, "A token.").asSecret(),
+                                        StoreSetting.of("token_file", Kind.TEXT, "Its file."))));
+        ConfigDocument given =
+                ConfigDocument.of(Map.of("vault", Map.of("token_file", secret.toString())));
+        Findings findings = new Findings();
+
+        PlacedDocument read =
+                SecretFiles.read(
+                        catalogue,
+                        new PlacedDocument(Place.of("node.yml"), given, Map.of()),
+                        findings);
+
+        assertThat(read.document()).isEqualTo(given);
+        assertThat(findings.all()).isEmpty();
+        assertThat(catalogue.settings()).extracting(Setting::name).doesNotHaveDuplicates();
     }
 
     @Test
