@@ -155,7 +155,7 @@ public final class TagPlan {
         if (facts.settings().paused() && (switchesOver() || request.isSynchronous(facts))) {
             return new Plan.Refused(
                     ErrorCode.PAUSED,
-                    "The cluster is paused, so no other member takes the role of %s; resume it first"
+                    "The cluster is paused, so no other member can replace %s; resume the cluster first"
                             .formatted(member));
         }
         if (switchesOver() && standbys(after, this::mayLead).isEmpty()) {
@@ -182,7 +182,7 @@ public final class TagPlan {
             add(
                     Severity.WARNING,
                     "member_down",
-                    "%s is down. It obeys when it is back, unless it runs Patroni or Tamada 0.7.0 or earlier."
+                    "%s is down. The change takes effect when it starts, unless it runs Patroni, or Tamada 0.7.0 or earlier."
                             .formatted(member));
         }
         int others = consequences.size();
