@@ -153,7 +153,8 @@ public final class AgentMain {
     }
 
     private int validate(Options options) {
-        LocalConfiguration configuration = reader(options).read();
+        ConfigurationReader reader = reader(options);
+        LocalConfiguration configuration = reader.read();
         List<Diagnostic> findings =
                 NodeChecks.validate(configuration, environment, !options.ignoreListenPort());
         findings.forEach(finding ->
@@ -162,7 +163,7 @@ public final class AgentMain {
             return REFUSED;
         }
         if (options.print()) {
-            out.print(YamlWriter.block(configuration.document().root()));
+            out.print(YamlWriter.block(reader.withoutSecretsFromFiles(configuration).root()));
         }
         return OK;
     }

@@ -119,6 +119,22 @@ class AgentMainTest {
     }
 
     @Test
+    void aSecretFromAFileIsPrintedAsTheNameOfTheFile() throws IOException {
+        Path secret = Files.writeString(directory.resolve("secret"), "from-the-file");
+        Path file =
+                ShelfConfiguration.write(
+                        directory,
+                        yaml().replace("password: open-sesame-super", "password_file: " + secret));
+
+        assertThat(run("--validate-config", "--print", file.toString()))
+                .as(errors())
+                .isEqualTo(AgentMain.OK);
+        assertThat(out.toString(StandardCharsets.UTF_8))
+                .contains("password_file: " + secret)
+                .doesNotContain("from-the-file");
+    }
+
+    @Test
     void aFilledInTemplatePassesValidation() throws IOException {
         Path file = directory.resolve("new/folder/node.yml");
         Map<String, String> variables =

@@ -97,6 +97,14 @@ public final class ConfigurationReader {
         return new LocalConfiguration(given, catalogue, providers, findings);
     }
 
+    /// Returns a configuration that this reader has read, with the names of the secrets' files in
+    /// place of their contents.
+    public ConfigDocument withoutSecretsFromFiles(LocalConfiguration configuration) {
+        boolean absent = absentFile != null && Files.notExists(absentFile);
+        PlacedDocument written = (absent ? sources.withoutFile() : sources).read(new Findings());
+        return SecretFiles.named(catalogue, written, configuration.document());
+    }
+
     /// Returns the settings without validation, for tools that use only some of them. Values are
     /// interpreted as the agent interprets them.
     ///

@@ -37,6 +37,20 @@ final class SecretFiles {
         return result;
     }
 
+    /// Undoes [#read] in a document, for output that must not show the contents of the files.
+    static ConfigDocument named(Catalogue catalogue, PlacedDocument given, ConfigDocument read) {
+        ConfigDocument result = read;
+        for (Setting secret : catalogue.secretsWithFiles()) {
+            Object name = at(given, secret.file());
+            if (name != null && at(given, secret) == null) {
+                result =
+                        result.patched(LegacyLayout.tree(secret.file().path(), name))
+                                .patched(LegacyLayout.tree(secret.path(), null));
+            }
+        }
+        return result;
+    }
+
     private static PlacedDocument read(Setting secret, PlacedDocument given, Findings findings) {
         Setting file = secret.file();
         Object name = at(given, file);
