@@ -22,7 +22,7 @@
     fail_msg: "{{ item.otherwise }}"
     quiet: true
   loop:
-    - met: "{{ tamada_variables.rc != 0 and '\"password_file\"' not in tamada_file | to_json }}"
+    - met: "{{ tamada_variables.rc != 0 and 'password_file\":' not in tamada_file | to_json }}"
       otherwise: Some passwords come from variables or from files of their own. Change them at their source, as docs/security.md describes.
     - met: "{{ tamada_users | unique | length == tamada_users | length }}"
       otherwise: Two logins in postgresql.authentication have the same user. Change its password as docs/security.md describes.

@@ -21,15 +21,17 @@
 - name: Remove the member
   when: inventory_hostname == tamada_hosts | first
   block:
+    # With any_errors_fatal, a lost host would end the play in spite of ignore_unreachable.
     - name: Ask whether its agent runs
       ansible.builtin.systemd:
         name: tamada
       delegate_to: "{{ tamada_remove }}"
       ignore_unreachable: true
+      any_errors_fatal: false
       register: tamada_leaving
       when: tamada_remove in groups.tamada
 
-    - name: Stop a member that runs
+    - name: Prepare a member that runs
       when: tamada_leaving.status.ActiveState | default('') == 'active'
       block:
         - name: Drain it, with a switchover if it leads

@@ -92,8 +92,14 @@
           dcs: >-
             {{ tamada_restore.configuration | dict2items | rejectattr('key', 'in', ['pause', 'member_tags']) | items2dict
                | combine({'member_tags': tamada_other_tags} if tamada_other_tags else {}) }}
+        # With a drained member, the restored cluster would never become healthy.
         tamada_other_tags: >-
-          {{ tamada_restore.configuration.member_tags | default({}, true) | dict2items | rejectattr('key', 'equalto', tamada_file.name) | items2dict }}
+          {{ dict(tamada_tagged | map(attribute='key')
+                  | zip(tamada_tagged | map(attribute='value') | map('dict2items') | map('rejectattr', 'key', 'equalto', 'drained')
+                        | map('list') | map('items2dict'))) }}
+        tamada_tagged: >-
+          {{ tamada_restore.configuration.member_tags | default({}, true) | dict2items | selectattr('value', 'mapping')
+             | rejectattr('key', 'equalto', tamada_file.name) | list }}
       diff: false
 
 - name: Stop the standbys' agents
