@@ -2,20 +2,23 @@
 # A year's work on one cluster, with one playbook for each chore, under a writer. No commit is lost, and no agent raises an alarm.
 . dev/test/package-scenarios/lib/playbooks.sh
 
-# The journal of a host outlives its reboots, and its agent logs every alarm that it raises.
-no_alarm_was_raised() {
+# note_alarms CHORE: adds the alarms that are new in the agents' logs. The test fails at its end, so that one run shows them all.
+note_alarms() {
     local host
+    touch "$work/alarms"
     for host in "${members[@]}"; do
         on "$host" journalctl --no-pager --unit tamada >"$work/journal"
         grep -q 'I am (node' "$work/journal" || fail "the journal of node$host has no log of the agent"
-        ! grep 'ALARM' "$work/journal" || fail "node$host has raised these alarms"
+        awk -v chore="$1" 'FILENAME == ARGV[1] { sub(/^[^ ]+ /, ""); known[$0]; next } /ALARM/ && !($0 in known) { print chore ":", $0 }' \
+            "$work/alarms" "$work/journal" >"$work/new-alarms"
+        tee -a "$work/alarms" <"$work/new-alarms"
     done
 }
 
-# chore COMMAND...
+# chore FUNCTION
 chore() {
-    step "$@"
-    no_alarm_was_raised
+    step "$1"
+    note_alarms "$1"
 }
 
 # last_backup HOST: prints the time in the metric file, as the node exporter would read it.
@@ -27,7 +30,8 @@ has_backups() { run "${members[0]}" postgres <<<"[ \"\$(pgbackrest info | grep -
 
 set_up_backups() {
     local host began=$EPOCHSECONDS
-    succeeds 'Set up backups'
+    # The test counts the backups, so the timer must not take one meanwhile.
+    succeeds 'Set up backups' '-e tamada_backup_schedule=2099-01-01'
     has_backups 1
     for host in "${members[@]}"; do
         on "$host" systemctl --quiet is-active tamada-backup.timer || fail "node$host has no backup timer"
@@ -46,7 +50,7 @@ nightly_backup() {
 }
 
 drain_by_hand() {
-    local host other
+    local host other end
     host=$(primary)
     other=$(in_order | head -n 1)
     run "$other" <<<"tamadactl tag demo node$host rack=7 --force; tamadactl drain demo node$host --force"
@@ -54,10 +58,11 @@ drain_by_hand() {
     run "$other" <<<"! tamadactl drain demo node$(primary) --force"
     on "$host" systemctl stop tamada
     # Longer than any alarm for an absent member or voter waits.
-    eventually has_acknowledged $(($(wc -l <"$acknowledged") + 500))
+    end=$((SECONDS + 70))
+    while [ $SECONDS -lt $end ]; do writes_go_on; done
     on "$other" tamadactl list >"$work/list"
     grep -q "node$host.*drained" "$work/list" || fail "list does not say drained: $(<"$work/list")"
-    ! grep ALARM "$work/list" || fail "list shows an alarm"
+    sed -n '/ALARM/s/^/list: /p' "$work/list" | tee -a "$work/alarms"
     on "$host" systemctl start tamada
     run "$other" <<<"tamadactl undrain demo node$host --force; tamadactl list | grep 'rack: 7'; tamadactl tag demo node$host --unset rack --force"
 }
@@ -127,15 +132,19 @@ replace_host() {
     use_members 1 2 3 4
     succeeds 'Install, or add a host'
     on 4 systemctl --quiet is-active tamada-backup.timer || fail "node4 has no backup timer"
-    run 1 <<<'tamadactl switchover demo --candidate node2 --force'
+    [ "$(primary)" = 2 ] || run 1 <<<'tamadactl switchover demo --candidate node2 --force'
     eventually is_healthy
     succeeds 'Remove a host'
-    no_alarm_was_raised
+    note_alarms replace_host
     use_members 1 3 4
-    sed -i '/node2:/d' "$control/root/inventory.yml"
     cut_power 2
     ! grep -l 10.0.0.2:2222 "$work"/host[134]/etc/tamada/node.yml || fail "these files name the removed voter"
-    run 1 <<<'! { tamadactl show-config; tamadactl list; tamadactl doctor; } | grep -e node2 -e partner_addrs'
+    run 1 <<<'! { tamadactl show-config; tamadactl list --format tsv; } | grep node2'
+    doctor 1 >"$work/doctor" || fail "$(<"$work/doctor")"
+    ! grep 'partner_addrs is out of date' "$work/doctor" || fail "the doctor reports the list of partners"
+    # The playbook also works without the host, as after its loss.
+    succeeds 'Remove a host'
+    sed -i '/node2:/d' "$control/root/inventory.yml"
 }
 
 restore() {
@@ -147,7 +156,7 @@ restore() {
 succeeds 'Install, or add a host'
 password=$(setting .postgresql.authentication.superuser.password)
 start_writer
-no_alarm_was_raised
+note_alarms install
 
 chore set_up_backups
 chore drain_by_hand
@@ -159,4 +168,5 @@ chore nightly_backup
 chore replace_host
 chore restore
 nothing_is_disclosed
+[ ! -s "$work/alarms" ] || fail "these alarms were raised: $(<"$work/alarms")"
 say "All $(wc -l <"$work/promised") rows that were acknowledged and not restored away are there, and no alarm was raised"
