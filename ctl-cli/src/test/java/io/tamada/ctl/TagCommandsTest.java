@@ -9,6 +9,8 @@ import io.tamada.client.OperationResult;
 import io.tamada.client.Reason;
 import io.tamada.dcs.Json;
 import io.tamada.ha.model.ConfigDocument;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -112,6 +114,9 @@ class TagCommandsTest {
                 "members/pg1", Json.compact(json("members/pg1").with("member_tags", null).root()));
         assertThat(client.drain("pg1").reason()).isEqualTo(Reason.UNSUPPORTED);
         assertThat(client.tag("pg1", Map.of("nosync", true)).message()).contains("Patroni");
+        // The patch playbook looks for these words.
+        assertThat(bench.run("drain pg1 --dry-run").err())
+                .contains("takes its tags only from its own file");
         assertThat(stored("pg1")).isEmpty();
     }
 
@@ -164,6 +169,20 @@ class TagCommandsTest {
         assertThat(client.tag("pg2", Map.of("nosync", true)).message())
                 .contains("Commits would block");
         assertThat(json("config").section("member_tags").root()).containsOnlyKeys("pg1");
+    }
+
+    @Test
+    void anEditThatBeginsOrEndsADrainSaysSo() throws IOException {
+        assertThat(client.drain("pg1").isSuccess()).isTrue();
+        Path file =
+                Files.writeString(
+                        home.resolve("other.yml"), "{ttl: 40, member_tags: {pg2: {drained: true}}}");
+
+        Bench.Ran ran = bench.run("edit-config batman --replace " + file, "n");
+
+        assertThat(ran.out() + ran.err())
+                .contains("ends the drain of pg1", "drains pg2 without a switchover");
+        assertThat(stored("pg1")).containsKey("drained");
     }
 
     @Test

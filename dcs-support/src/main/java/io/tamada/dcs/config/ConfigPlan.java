@@ -8,6 +8,8 @@ import io.tamada.ha.limits.ReplicationChoice;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.internal.MemberTags;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.upgrade.UpgradeCommands;
 import java.util.ArrayList;
@@ -134,6 +136,27 @@ public final class ConfigPlan {
             add(
                     Kind.NEEDS_CONFIRMATION,
                     "This change ends synchronous replication, so commits can then be lost in a failover");
+        }
+        judgeDrains();
+    }
+
+    /// A replacement or an undo can change a drain without naming it.
+    private void judgeDrains() {
+        for (MemberName member : MemberTags.drained(before)) {
+            if (!MemberTags.isDrained(after, member)) {
+                add(
+                        Kind.NEEDS_CONFIRMATION,
+                        "This change ends the drain of %s, which can then be elected and serve clients again"
+                                .formatted(member));
+            }
+        }
+        for (MemberName member : MemberTags.drained(after)) {
+            if (!MemberTags.isDrained(before, member)) {
+                add(
+                        Kind.NEEDS_CONFIRMATION,
+                        "This change drains %s without a switchover, even if commits then block; tamadactl drain checks that first"
+                                .formatted(member));
+            }
         }
     }
 
