@@ -176,7 +176,8 @@ class TagCommandsTest {
         assertThat(client.drain("pg1").isSuccess()).isTrue();
         Path file =
                 Files.writeString(
-                        home.resolve("other.yml"), "{ttl: 40, member_tags: {pg2: {drained: true}}}");
+                        home.resolve("other.yml"),
+                        "{ttl: 40, member_tags: {pg2: {drained: true}}}");
 
         Bench.Ran ran = bench.run("edit-config batman --replace " + file, "n");
 
