@@ -31,6 +31,7 @@ final class MembersCheck implements ClusterCheck {
                     "archiving_off",
                     "wal_not_archived",
                     "logical_decoding_blocked",
+                    "dcs_no_majority",
                     "dcs_voter_unreachable",
                     "dcs_voter_without_data",
                     "pooler_unreachable",

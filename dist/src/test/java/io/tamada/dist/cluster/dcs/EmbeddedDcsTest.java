@@ -9,7 +9,6 @@ import io.tamada.dist.cluster.fixture.Verdicts;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
-import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -49,11 +48,7 @@ class EmbeddedDcsTest {
         assertThat(doctor(mistyped)).contains("access to the DCS is denied");
 
         cluster.membersExcept(survivor).forEach(Member::killHost);
-        Verdicts.await(survivor, State.UNAVAILABLE, "dcs_unreachable");
-        Eventually.await(
-                "the survivor names the cause, which is a note at first",
-                Cluster.TIMEOUT,
-                () -> survivor.rest().get("/patroni").body().contains("dcs_no_majority"));
+        Verdicts.await(survivor, State.UNAVAILABLE, "dcs_unreachable", "dcs_no_majority");
         assertThat(cluster.control("", "list").out())
                 .contains("Health: unavailable")
                 .doesNotContain("No action is needed");
