@@ -85,11 +85,6 @@ final class MembersCheck implements ClusterCheck {
         return found;
     }
 
-    /// Whether a member's note is one of the verdict's reasons.
-    static boolean isReason(Alarm note) {
-        return isPending(note) || note.is(UpgradeRecord.UNFINISHED);
-    }
-
     private static boolean isPending(Alarm alarm) {
         return alarm.isNote() && PENDING.contains(alarm.code());
     }
