@@ -1,6 +1,5 @@
 package io.tamada.client;
 
-import io.tamada.client.internal.MemberFacts;
 import io.tamada.dcs.health.MemberReport;
 import java.util.Optional;
 
@@ -26,7 +25,7 @@ public final class MemberVersions {
 
     /// Returns the version of PostgreSQL, such as `17.2`; empty if the server does not respond.
     public Optional<String> postgres() {
-        return Optional.of(report.serverVersion()).filter(n -> n > 0).map(MemberFacts::dotted);
+        return Optional.ofNullable(report.serverRelease());
     }
 
     @Override

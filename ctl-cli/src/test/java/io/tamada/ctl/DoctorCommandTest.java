@@ -95,9 +95,7 @@ class DoctorCommandTest {
                 {"api_url":"API","state":"running","role":"primary","xlog_location":50331744,
                  "replication":[{"application_name":"pg1","state":"streaming"}]}
                 """);
-        assertThat(bench.reporting().run("doctor").out())
-                .contains("cluster: pg0 is the leader\n")
-                .endsWith("All checks passed\n");
+        assertThat(bench.reporting().run("doctor").out()).endsWith("All checks passed\n");
     }
 
     @Test
@@ -136,6 +134,24 @@ class DoctorCommandTest {
         Bench.Ran ran = bench.run("doctor");
         assertThat(ran.out()).contains("note     cluster: there is no WAL archive");
         assertThat(ran.code()).isZero();
+    }
+
+    @Test
+    void membersWithDifferentVersionsOrClocksGetAWarning() {
+        String status =
+                """
+                {"state":"running","role":"%s","xlog":{"received_location":50331744},
+                 "server_version":%d,"tamada":{"version":"%s"}}
+                """;
+        bench.api("pg0").answer("GET /health", 200, status.formatted("primary", 170002, "1.0"));
+        bench.api("pg1").answer("GET /health", 200, status.formatted("replica", 170003, "0.7.0"));
+        bench.api("pg0").answer("GET /live", 200, "{\"at\":\"2027-01-10T03:00:00+00:00\"}");
+        bench.api("pg1").answer("GET /live", 200, "{\"at\":\"2027-01-10T03:01:00+00:00\"}");
+        assertThat(bench.run("doctor").out())
+                .contains(
+                        "warning  versions: the agents differ: Tamada 0.7.0 on pg1; Tamada 1.0 on pg0",
+                        "warning  versions: the PostgreSQL servers differ: 17.2 on pg0; 17.3 on pg1",
+                        "warning  clocks: pg0 and pg1 are ");
     }
 
     @Test

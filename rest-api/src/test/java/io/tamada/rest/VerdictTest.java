@@ -86,6 +86,14 @@ class VerdictTest {
     }
 
     @Test
+    void aMemberThatCannotSeeTheLeaderDoesNotHideAnOutageFromTheAlerts() throws IOException {
+        node.status = Statuses.replica().at(node.time).view(view.build()).build();
+        node.documents.clear();
+        assertThat(get("/verdict")).contains("\"state\": \"unknown\"");
+        assertThat(get("/metrics")).containsPattern("tamada_cluster_health\\{.*} 2");
+    }
+
+    @Test
     void anAgentThatTerminatesDoesNotJudgeTheOthers() throws IOException {
         node.onForward = () -> node.terminating = true;
         for (String path : List.of("/verdict", "/plan?action=pause", "/leader-changes")) {

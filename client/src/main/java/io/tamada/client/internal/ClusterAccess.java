@@ -100,7 +100,7 @@ public record ClusterAccess(
     }
 
     public List<MemberFacts> facts(List<MemberStatus> members) {
-        return MemberFacts.of(members, api, time);
+        return MemberFacts.of(members, api);
     }
 
     public MemberFacts facts(MemberStatus member) {

@@ -9,20 +9,21 @@ import io.tamada.dcs.health.ClusterHealth.Reason;
 import io.tamada.dcs.health.internal.ClusterCheck;
 import io.tamada.dcs.health.internal.ClusterFacts;
 import io.tamada.dcs.health.internal.HealthFacts;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.dcs.peer.ClockSkew;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.Finding;
+import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.internal.Errors;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Runs all [ClusterCheck]s for `tamadactl doctor`, and adds what only a client can measure.
@@ -30,6 +31,9 @@ public final class HealthCheck {
 
     /// Many reads must fit into one lease renewal interval.
     private static final Duration SLOW_STORE = Duration.ofMillis(250);
+
+    /// A slower response is too imprecise for measuring a clock.
+    private static final Duration CLOCK_PROBE_MAX = Duration.ofSeconds(1);
 
     /// The result for one group.
     public record Report(ClusterHealth health, List<Verdict> checks) {}
@@ -42,11 +46,6 @@ public final class HealthCheck {
         HealthFacts facts = access.healthFacts(view);
         StoreServers.Listing voters = access.dcs().voters();
         ClusterHealth health = ClusterHealth.of(facts, voters);
-        MemberStatus leader = view.leader();
-        if (leader != null && leader.name().value().equals(health.leader())) {
-            String timeline = leader.timeline() == null ? "" : " on timeline " + leader.timeline();
-            found.add(Verdict.ok("cluster", leader.name() + " is the leader" + timeline));
-        }
         found.addAll(causes(health));
         ClusterFacts cluster =
                 new ClusterFacts(facts, health.failover(), health.activity(), voters);
@@ -54,28 +53,21 @@ public final class HealthCheck {
                 .filter(check -> !check.affectsVerdict())
                 .flatMap(check -> check.run(cluster).stream())
                 .forEach(finding -> found.add(verdict(finding)));
-        List<MemberFacts> members =
-                access.facts(
-                        view.members().stream()
-                                .filter(m -> facts.report(m.name()).problem() == null)
-                                .toList());
-        for (MemberFacts m : members) {
-            if (health.isHealthy(m.name())
-                    && found.stream().noneMatch(v -> v.about().equals(m.name()) && !v.isOk())) {
-                found.add(Verdict.ok(m.name(), view.state(m.member()) + ", " + m.agent()));
+        for (MemberStatus member : view.members()) {
+            String name = member.name().value();
+            if (health.isHealthy(name)
+                    && found.stream().allMatch(v -> v.isOk() || !v.about().equals(name))) {
+                String agent = facts.report(member.name()).agent();
+                found.add(
+                        Verdict.ok(name, view.state(member) + (agent == null ? "" : ", " + agent)));
             }
         }
-        clocks(members, found);
-        versions(
-                "agents",
-                members.stream().filter(MemberFacts::answered),
-                MemberFacts::agent,
-                found);
-        versions(
-                "PostgreSQL versions",
-                members.stream().filter(m -> m.report().serverVersion() > 0),
-                m -> MemberFacts.dotted(m.report().serverVersion()),
-                found);
+        found.addAll(
+                clocks(
+                        access,
+                        view.members().stream()
+                                .filter(m -> facts.report(m.name()).isTamada())
+                                .toList()));
         Stream.concat(
                         view.settings().problems().stream(),
                         DynamicReview.ignoredKeys(view.settings().document()).stream())
@@ -85,10 +77,6 @@ public final class HealthCheck {
                                         "configuration",
                                         p,
                                         "tamadactl edit-config " + facts.cluster())));
-        view.view()
-                .problems()
-                .forEach(
-                        p -> found.add(Verdict.warning("store", p, "correct this key in the DCS")));
         found.addAll(MajorUpgrade.verdicts(access, view));
         return new Report(health, found);
     }
@@ -109,7 +97,7 @@ public final class HealthCheck {
                 .forEach((cause, consequences) -> {
                     Verdict.Level level = level(cause);
                     StringBuilder says = new StringBuilder(cause.alarm().message());
-                    String separator = ". As a result: ";
+                    String separator = ". Probably related: ";
                     for (Reason each : consequences) {
                         level = level(each).compareTo(level) > 0 ? level(each) : level;
                         if (!each.alarm().code().equals(cause.alarm().code())) {
@@ -154,53 +142,33 @@ public final class HealthCheck {
                 : Verdict.ok("store", took);
     }
 
-    private static void clocks(List<MemberFacts> members, List<Verdict> found) {
-        SortedMap<Duration, String> offsets = new TreeMap<>();
-        for (MemberFacts m : members) {
-            if (m.ahead() != null) {
-                offsets.put(m.ahead(), m.name());
-            }
+    private static List<Verdict> clocks(ClusterAccess access, List<MemberStatus> members) {
+        SortedMap<Duration, MemberName> offsets = new TreeMap<>();
+        for (MemberStatus member : members) {
+            clockOffset(access, member).ifPresent(offset -> offsets.put(offset, member.name()));
         }
-        if (offsets.size() < 2) {
-            return;
+        Duration apart =
+                offsets.isEmpty() ? Duration.ZERO : offsets.lastKey().minus(offsets.firstKey());
+        if (apart.compareTo(ClockSkew.LIMIT) <= 0) {
+            return List.of();
         }
-        Duration apart = offsets.lastKey().minus(offsets.firstKey());
         String says =
-                "%s and %s are %.1f s apart"
+                "%s and %s are %.1f s apart; scheduled operations will run at different times"
                         .formatted(
-                                offsets.get(offsets.firstKey()),
-                                offsets.get(offsets.lastKey()),
+                                offsets.firstEntry().getValue(),
+                                offsets.lastEntry().getValue(),
                                 apart.toMillis() / 1000.0);
-        found.add(
-                apart.compareTo(ClockSkew.LIMIT) > 0
-                        ? Verdict.warning(
-                                "clocks",
-                                says + "; scheduled operations will run at different times",
-                                "check time synchronization on both hosts")
-                        : Verdict.ok("clocks", says));
+        return List.of(Verdict.warning("clocks", says, "check time synchronization on both hosts"));
     }
 
-    private static void versions(
-            String what,
-            Stream<MemberFacts> members,
-            Function<MemberFacts, String> version,
-            List<Verdict> found) {
-        Map<String, String> names =
-                members.collect(
-                        Collectors.groupingBy(
-                                version,
-                                TreeMap::new,
-                                Collectors.mapping(MemberFacts::name, Collectors.joining(", "))));
-        if (names.size() > 1) {
-            String all =
-                    names.entrySet().stream()
-                            .map(e -> e.getKey() + " on " + e.getValue())
-                            .collect(Collectors.joining("; "));
-            found.add(
-                    Verdict.warning(
-                            "versions",
-                            what + " differ: " + all,
-                            "expected during an upgrade; complete the upgrade"));
-        }
+    /// Returns how far a member's clock is ahead of the local one in the middle of a request.
+    private static Optional<Duration> clockOffset(ClusterAccess access, MemberStatus member) {
+        long sent = access.time().nanos();
+        Object at = access.api().get(member, "live").report().document().get("at");
+        long took = access.time().nanos() - sent;
+        Instant middle = access.time().wall().minusNanos(took / 2);
+        return Timestamps.parse(String.valueOf(at))
+                .filter(_ -> took <= CLOCK_PROBE_MAX.toNanos())
+                .map(theirs -> Duration.between(middle, theirs));
     }
 }

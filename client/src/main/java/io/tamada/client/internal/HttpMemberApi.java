@@ -368,7 +368,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
 
     /// The member's current task, if it reports one.
     private String phase(MemberStatus member) {
-        String work = MemberFacts.of(List.of(member), this, time).getFirst().report().work();
+        String work = get(member, "patroni").report().work();
         return work == null ? "" : ": " + work;
     }
 

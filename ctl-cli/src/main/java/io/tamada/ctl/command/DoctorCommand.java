@@ -90,7 +90,7 @@ final class DoctorCommand extends CtlCommand {
         long problems = checks.stream().filter(Verdict::isProblem).count();
         long warnings = checks.stream().filter(v -> !v.isOk()).count() - problems;
         if (problems + warnings == 0 && worst.compareTo(Verdict.Level.NOTE) > 0) {
-            return "No action is needed, but the cluster is not healthy yet\n";
+            return "The cluster is not healthy yet; see the notes\n";
         }
         return problems + warnings == 0
                 ? "All checks passed\n"

@@ -8,6 +8,7 @@ import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PostgresState;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -38,20 +39,26 @@ public record Activity(String title, String message) {
         MemberStatus holder = view.leaderMember();
         MemberReport own = holder == null ? null : facts.report(holder.name());
         if (holder != null && own != null && own.problem() == null) {
-            return facts.isStuck(holder) ? null : ofLeader(facts, holder.name(), own);
+            boolean lastToStop =
+                    own.state().equals(PostgresState.STOPPING.text())
+                            && !failover.isPossible()
+                            && requested(view) == null;
+            return facts.isStuck(holder) || lastToStop ? null : ofLeader(facts, holder.name(), own);
         }
         Collection<MemberReport> reports = facts.reports().values();
         if (holder == null
+                && !facts.settings().paused()
                 && facts.members().stream().noneMatch(facts::isStuck)
                 && reports.stream().anyMatch(MemberReport::isBusy)
                 && (view.systemId() == null || reports.stream().allMatch(MemberReport::isBusy))) {
             return new Activity("starting", "The members are starting." + WAIT);
         }
-        if (!failover.isPossible() || (view.leaderName() != null && !facts.isLeaseOverdue())) {
+        if (!failover.isPossible() || (view.leaderName() != null && !isLeaseExpiring(facts))) {
             return null;
         }
-        Activity requested = view.isLeaderless() ? requested(view) : null;
-        if (requested != null) {
+        // A leader that has failed cannot hand over.
+        Activity requested = requested(view);
+        if (requested != null && (view.isLeaderless() || requested.title.equals(FAILING_OVER))) {
             return requested;
         }
         Duration age = facts.leaseAge();
@@ -65,6 +72,14 @@ public record Activity(String title, String message) {
                 cause
                         + succession(facts, failover)
                         + (failover.shortcomings().isEmpty() ? ending(facts) : ""));
+    }
+
+    /// A DCS may keep a key for twice its ttl. One that lasts longer will not expire by itself.
+    private static boolean isLeaseExpiring(HealthFacts facts) {
+        Duration age = facts.leaseAge();
+        return age != null
+                && facts.isLeaseOverdue()
+                && age.compareTo(facts.settings().timings().ttl().multipliedBy(2)) <= 0;
     }
 
     /// Members that are started together report a DCS that is not there yet only in a note.
@@ -103,7 +118,8 @@ public record Activity(String title, String message) {
             case FailoverRequest.Switchover request when request.scheduledAt() == null ->
                     new Activity(
                             "switching over",
-                            "%s hands over, as requested.%s".formatted(request.leader(), WAIT));
+                            "%s is handing over, as requested.%s"
+                                    .formatted(request.leader(), WAIT));
             case FailoverRequest.Failover(MemberName to) ->
                     new Activity(FAILING_OVER, "A failover to %s was requested.".formatted(to));
             case null, default -> null;
@@ -131,7 +147,7 @@ public record Activity(String title, String message) {
     }
 
     /// Says who takes over when the lease expires, and whether that loses commits.
-    static String succession(HealthFacts facts, FailoverOutlook failover) {
+    private static String succession(HealthFacts facts, FailoverOutlook failover) {
         Duration age = facts.view().isLeaderless() ? null : facts.leaseAge();
         Duration ttl = facts.settings().timings().ttl();
         String when =

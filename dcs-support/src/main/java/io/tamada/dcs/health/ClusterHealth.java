@@ -104,11 +104,10 @@ public record ClusterHealth(
         String leader = serving == null ? null : serving.value();
         List<Reason> reasons = reasons(new ClusterFacts(facts, failover, activity, voters), leader);
         State state;
-        if (facts.isLeaderUnknown()) {
-            state = State.UNKNOWN;
-        } else if (leader == null
-                || reasons.stream().anyMatch(r -> r.alarm().is(AlarmCode.COMMITS_BLOCKED))) {
+        if (reasons.stream().anyMatch(r -> r.alarm().is(AlarmCode.COMMITS_BLOCKED))) {
             state = State.UNAVAILABLE;
+        } else if (leader == null) {
+            state = facts.isLeaderUnknown() ? State.UNKNOWN : State.UNAVAILABLE;
         } else {
             state = reasons.isEmpty() ? State.HEALTHY : State.DEGRADED;
         }
@@ -241,20 +240,14 @@ public record ClusterHealth(
 
     /// Returns the JSON form, with the sentences of [#describe] in `message`.
     public Map<String, @Nullable Object> document(Instant now) {
-        Map<String, @Nullable Object> out = document();
+        Map<String, @Nullable Object> out = new LinkedHashMap<>();
+        out.put("state", state.text());
+        out.put("activity", activity == null ? null : activity.title());
         out.put(
                 "message",
                 messages(now.atZone(ZoneOffset.UTC), " UTC").stream()
                         .map(text -> text.endsWith(".") ? text : text + ".")
                         .collect(Collectors.joining(" ")));
-        return out;
-    }
-
-    /// Returns the JSON form.
-    public Map<String, @Nullable Object> document() {
-        Map<String, @Nullable Object> out = new LinkedHashMap<>();
-        out.put("state", state.text());
-        out.put("activity", activity == null ? null : activity.title());
         out.put("leader", leader);
         out.put("members", members);
         out.put("healthy_members", members.stream().filter(this::isHealthy).toList());

@@ -158,6 +158,21 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
         return number(document.get("server_version"));
     }
 
+    /// Returns the program and its version, as in `Tamada 0.7.0`; null if unknown.
+    public @Nullable String agent() {
+        String version = agentVersion();
+        return version == null ? null : (isTamada() ? "Tamada " : "Patroni ") + version;
+    }
+
+    /// Returns `17.2` for 170002 and `9.6.24` for 90624; null if PostgreSQL does not respond.
+    public @Nullable String serverRelease() {
+        long number = serverVersion();
+        if (number >= 100_000) {
+            return number / 10_000 + "." + number % 10_000;
+        }
+        return number <= 0 ? null : number / 10_000 + "." + number / 100 % 100 + "." + number % 100;
+    }
+
     /// Returns when PostgreSQL was started; null if it does not respond.
     public @Nullable Instant postmasterStart() {
         return Timestamps.parse(
@@ -182,7 +197,9 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     public boolean hasStartedWithin(Duration time) {
         long now = number(document.get("dcs_last_seen"));
         Instant promoted = Timestamps.parse(String.valueOf(term().get(OwnTerm.SINCE))).orElse(null);
+        // That clock stands still while the member cannot read the DCS.
         return now > 0
+                && reachesDcs()
                 && Stream.of(postmasterStart(), promoted)
                         .anyMatch(at -> at != null && now - at.getEpochSecond() < time.toSeconds());
     }

@@ -38,6 +38,7 @@ public record Takeover(
         Object kind = term.get(OwnTerm.KIND);
         Instant since = time(term.get(OwnTerm.SINCE));
         if (leader == null
+                || facts.settings().isStandbyCluster()
                 || since == null
                 || !(term.get(OwnTerm.FORMER_LEADER) instanceof String former)
                 || !(ChangeKind.FAILOVER.code().equals(kind)
@@ -75,29 +76,39 @@ public record Takeover(
                 facts.report(leader).answer() instanceof PeerAnswer.Answered answer
                         ? answer.lineage().promotions()
                         : List.of();
-        if (promotions.size() > 1
-                && facts.view()
-                        .status()
-                        .losslessEnds()
-                        .containsKey(promotions.get(promotions.size() - 2).timeline())) {
-            return "no commits were lost";
+        if (endedWithoutLoss(facts, promotions, 1)) {
+            // Another missing member may have led before, and may have the only copy of a commit.
+            List<String> others =
+                    facts.missing().stream().filter(name -> !name.equals(former)).toList();
+            return others.isEmpty()
+                            || promotions.size() < 3
+                            || endedWithoutLoss(facts, promotions, 2)
+                    ? "no commits were lost"
+                    : "this failover lost no commits; whether an earlier one did is unknown without "
+                            + String.join(" and ", others);
         }
-        MemberReport returned =
-                facts.members().stream()
-                        .filter(member -> member.name().value().equals(former))
-                        .map(member -> facts.report(member.name()))
-                        .filter(report -> "streaming".equals(report.replicationState()))
-                        .findFirst()
-                        .orElse(null);
-        if (returned == null) {
+        MemberReport returned = facts.report(MemberName.of(former));
+        if (!"streaming".equals(returned.replicationState())) {
             return "whether commits were lost is unknown until %s %s"
                     .formatted(
                             former, facts.missing().contains(former) ? "returns" : "has rejoined");
         }
         return returned.term().containsKey(OwnTerm.REJOINED)
-                ? former + " has rejoined with its data and reports no lost commits"
+                ? former
+                        + " has rejoined and found no lost commits, unless their saved WAL was deleted since"
                 : "whether commits were lost is unknown, because %s has no record of them"
                         .formatted(former);
+    }
+
+    /// @param ago 1 for the timeline before the leader's, 2 for the one before that
+    private static boolean endedWithoutLoss(
+            HealthFacts facts, List<Lineage.Promotion> promotions, int ago) {
+        int index = promotions.size() - 1 - ago;
+        return index >= 0
+                && facts.view()
+                        .status()
+                        .losslessEnds()
+                        .containsKey(promotions.get(index).timeline());
     }
 
     private static @Nullable Instant time(@Nullable Object text) {

@@ -179,7 +179,7 @@ class ClusterHealthTest {
 
     private boolean survivesSiteLoss(List<MemberName> standbys, int quorum) {
         view.sync(SyncState.of(A, standbys, quorum));
-        return Claim.all(facts(), voters).stream()
+        return Claim.all(facts(), ClusterHealth.of(facts(), voters), voters).stream()
                 .filter(claim -> claim.id().equals("commits_survive_site_loss"))
                 .findFirst()
                 .orElseThrow()
@@ -324,6 +324,99 @@ class ClusterHealthTest {
         assertThat(ClusterHealth.of(facts()).describe(NOW).getFirst()).startsWith("unavailable");
     }
 
+    /// Has `a` fail while all its commits wait for `b`.
+    private void synchronousLeaderFailed() {
+        config.put("synchronous_mode", true);
+        view.sync(SyncState.of(A, List.of(B), 0));
+        view.status(view.build().status().withAcknowledged(Lsn.of(END)));
+        reports.remove(A);
+        leaderRenewed(23);
+        assertThat(description()).contains("loses no commits. No action is needed.");
+    }
+
+    @Test
+    void aRequestedFailoverPromisesNothing() {
+        synchronousLeaderFailed();
+        view.failover(new FailoverRequest.Failover(C));
+        assertThat(description()).isEqualTo("failing over. A failover to c was requested.");
+
+        leaderRenewed(3);
+        assertThat(description()).startsWith("unknown.").doesNotContain("no commits");
+    }
+
+    @Test
+    void aFailoverAfterAnUnfinishedPromotionMayLoseCommits() {
+        synchronousLeaderFailed();
+        view.status(
+                view.build()
+                        .status()
+                        .withReservation(new ClusterStatus.Reservation(Timeline.of(2), A)));
+        assertThat(description()).doesNotContain("no commits");
+    }
+
+    @Test
+    void aLeaderKeyThatDoesNotExpireIsAnAlarm() {
+        synchronousLeaderFailed();
+        leaderRenewed(61);
+        assertThat(description()).startsWith("unavailable");
+        assertThat(ClusterHealth.of(facts()).reasons()).noneMatch(ClusterHealth.Reason::isNote);
+    }
+
+    @Test
+    void aLeaderThatHasPublishedBlockedCommitsIsNotUnknown() {
+        reports.remove(A);
+        Map<String, Object> blocked = Map.of("alarms", List.of(Map.of("code", "commits_blocked")));
+        view.member(MemberStatus.builder(A).extra(MemberExtras.parse(blocked)).build());
+        assertThat(ClusterHealth.of(facts()).state()).isEqualTo(State.UNAVAILABLE);
+    }
+
+    @Test
+    void aPatroniStandbyIsNoProofThatTheDcsWorks() {
+        reports.remove(A);
+        dcsReachable = false;
+        assertThat(ClusterHealth.of(facts()).state()).isEqualTo(State.UNAVAILABLE);
+    }
+
+    @Test
+    void waitingBringsNoLeaderInAPause() {
+        config.put("pause", true);
+        report(A, "'state': 'stopping', 'role': 'primary'");
+        assertThat(description()).startsWith("unavailable");
+
+        view.leader(LeaderKey.free());
+        List.of(A, B, C).forEach(name -> report(name, "'state': 'starting'"));
+        assertThat(description()).startsWith("unavailable");
+    }
+
+    @Test
+    void aMemberThatHasLostTheDcsDoesNotStayNew() {
+        primary(
+                A,
+                "'postmaster_start_time': '1970-01-01 00:01:00+00:00', 'dcs_last_seen': 65, 'tamada': {'dcs_unreachable': true}");
+        standby(B, END, "'tags': {}");
+        assertThat(ClusterHealth.of(facts()).reasons())
+                .anyMatch(r -> r.alarm().code().equals("replication_broken") && !r.isNote());
+    }
+
+    @Test
+    void aFailoverWithoutLossSaysNothingAboutTheOneBeforeIt() {
+        failedOver();
+        primary(
+                B,
+                """
+                'tamada': {'lineage': '1@0/0 2@0/10 3@0/20',
+                  'term': {'kind': 'failover', 'former_leader': 'a', 'since': '2027-01-10T03:12:55Z'}}
+                """);
+        ClusterStatus status = new ClusterStatus(Lsn.of(END), Map.of(), Set.of("a", "b", "c"));
+        view.status(status.withLosslessEnds(Map.of(Timeline.of(2), Lsn.of(32))));
+        assertThat(description()).contains("whether an earlier one did is unknown without c.");
+
+        view.status(
+                status.withLosslessEnds(
+                        Map.of(Timeline.FIRST, Lsn.of(16), Timeline.of(2), Lsn.of(32))));
+        assertThat(description()).contains("no commits were lost.");
+    }
+
     /// Has `b` take over from `a`, whose key has left the DCS.
     private void failedOver() {
         view.leader(B)
@@ -368,7 +461,7 @@ class ClusterHealthTest {
 
         standby(A, END, STREAMING + ", 'tamada': {'term': {'rejoined': true}}");
         assertThat(description())
-                .endsWith("a has rejoined with its data and reports no lost commits.");
+                .endsWith("found no lost commits, unless their saved WAL was deleted since.");
         assertThat(ClusterHealth.of(facts()).describe(NOW.plusDays(2))).hasSize(1);
 
         view.status(view.build().status().withLosslessEnds(Map.of(Timeline.FIRST, Lsn.of(16))));
@@ -678,7 +771,7 @@ class ClusterHealthTest {
     }
 
     private Claim writesSurvive() {
-        return Claim.all(facts(), voters).stream()
+        return Claim.all(facts(), ClusterHealth.of(facts(), voters), voters).stream()
                 .filter(claim -> claim.id().equals("writes_survive_host_loss"))
                 .findFirst()
                 .orElseThrow();
@@ -921,7 +1014,7 @@ class ClusterHealthTest {
 
         assertThat(causes(health)).containsExactly("c member_unreachable", "a archiving_failed");
         int lost = health.reasons().indexOf(health.causes().keySet().iterator().next());
-        assertThat(Json.compact(health.document())).contains("\"cause\":" + lost);
+        assertThat(Json.compact(health.document(NOW.toInstant()))).contains("\"cause\":" + lost);
     }
 
     private void replays(MemberName name, int seconds, int lasting) {

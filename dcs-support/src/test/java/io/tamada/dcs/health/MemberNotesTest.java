@@ -42,7 +42,7 @@ class MemberNotesTest {
         assertThat(health.reasons())
                 .filteredOn(reason -> reason.about().equals("a"))
                 .allMatch(ClusterHealth.Reason::isNote);
-        assertThat(Claim.all(facts, null))
+        assertThat(Claim.all(facts, ClusterHealth.of(facts), null))
                 .filteredOn(claim -> claim.id().equals("no_archive_backlog"))
                 .extracting(Claim::holds)
                 .containsExactly(false);

@@ -37,9 +37,7 @@ public record Alarm(
                     "no_progress",
                     "long_wait",
                     "order_failed",
-                    "dcs_write_refused",
-                    "consul_service_differs",
-                    "kubernetes_routing_differs");
+                    "dcs_write_refused");
 
     /// How urgent a [Finding] is, in ascending order.
     public enum Severity {
@@ -76,12 +74,19 @@ public record Alarm(
 
     /// Whether the member does not do its job as a primary or a standby.
     public boolean disablesMember() {
-        return severity == Severity.CRITICAL || (!isNote() && MEMBER_FAULTS.contains(code));
+        return severity == Severity.CRITICAL || (!isNote() && isMemberFault());
+    }
+
+    /// A DCS that routes clients to the members has its own code, with one of these endings.
+    private boolean isMemberFault() {
+        return MEMBER_FAULTS.contains(code)
+                || code.endsWith("_service_differs")
+                || code.endsWith("_routing_differs");
     }
 
     /// Returns this alarm as a member has it while another one leads.
     public Alarm onStandby() {
-        return severity == Severity.CRITICAL && MEMBER_FAULTS.contains(code)
+        return severity == Severity.CRITICAL && isMemberFault()
                 ? new Alarm(code, Severity.WARNING, since, message, remedy)
                 : this;
     }

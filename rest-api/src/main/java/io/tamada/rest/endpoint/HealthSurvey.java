@@ -120,7 +120,7 @@ final class HealthSurvey {
                         FailoverTime.of(facts, health.failover())
                                 .map(Duration::toSeconds)
                                 .orElse(null),
-                        Claim.all(facts, voters),
+                        Claim.all(facts, health, voters),
                         node.time().nanos());
         last = result;
         return result;

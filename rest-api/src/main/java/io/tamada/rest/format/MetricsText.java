@@ -287,11 +287,13 @@ public final class MetricsText {
     private void verdict(ClusterHealth health) {
         gauge(
                 "tamada_cluster_health",
-                "Health of the cluster as this member sees it: 0 healthy, 1 degraded or unknown, 2 unavailable.",
+                "Health of the cluster as this member sees it: 0 healthy, 1 degraded, 2 unavailable or unknown.",
                 switch (health.state()) {
                     case HEALTHY -> "0";
-                    case DEGRADED, UNKNOWN -> "1";
-                    case UNAVAILABLE -> "2";
+                    case DEGRADED -> "1";
+                    // Alerts take the best verdict. A member that cannot see the leader must not
+                    // outvote a leader that reports an outage.
+                    case UNAVAILABLE, UNKNOWN -> "2";
                 });
         gauge(
                 "tamada_failover_possible",

@@ -5,6 +5,7 @@ import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.ReplicationMode;
@@ -27,8 +28,8 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
     /// Returns all claims about a cluster. Has no side effects.
     ///
     /// @param voters the servers of an embedded DCS; null for another DCS
-    public static List<Claim> all(HealthFacts facts, StoreServers.@Nullable Listing voters) {
-        ClusterHealth health = ClusterHealth.of(facts, voters);
+    public static List<Claim> all(
+            HealthFacts facts, ClusterHealth health, StoreServers.@Nullable Listing voters) {
         List<Claim> claims =
                 new ArrayList<>(
                         List.of(
@@ -161,6 +162,10 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
         if (!facts.eligibility().isSynchronous()) {
             return new Claim(id, false, "synchronous replication is not active");
         }
+        if (facts.view().failover() != null
+                && facts.view().failover().value() instanceof FailoverRequest.Failover(var to)) {
+            return new Claim(id, null, "a failover to " + to + " was requested");
+        }
         for (MemberName standby : facts.view().sync().value().standbys()) {
             if (facts.report(standby).alarms().stream()
                     .anyMatch(alarm -> alarm.is(AlarmCode.ARCHIVE_UNGUARDED))) {
@@ -171,8 +176,11 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
             }
         }
         MemberReport leader = leader(facts);
-        // A leader publishes this position only while all its commits wait for standbys.
-        if (leader.problem() != null && facts.view().status().acknowledged() != null) {
+        // A leader publishes this position only while all its commits wait for standbys. With a
+        // reservation, it is still that of the leader before an unfinished promotion.
+        if (leader.problem() != null
+                && facts.view().status().acknowledged() != null
+                && facts.view().status().reservation() == null) {
             return new Claim(
                     id,
                     true,

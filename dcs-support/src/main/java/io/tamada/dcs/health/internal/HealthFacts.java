@@ -199,8 +199,7 @@ public record HealthFacts(
                 && leader.isRunning()
                 && !isLeaseOverdue()
                 && (dcsReachable
-                        || reports.values().stream()
-                                .anyMatch(r -> r.problem() == null && r.reachesDcs()));
+                        || reports.values().stream().anyMatch(r -> r.isTamada() && r.reachesDcs()));
     }
 
     /// Returns the members that run as a primary or standby leader, whatever the leader key says.

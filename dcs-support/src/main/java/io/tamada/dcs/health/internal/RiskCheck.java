@@ -11,7 +11,11 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Finds risks and unfinished changes that leave the cluster healthy.
 final class RiskCheck implements ClusterCheck {
@@ -57,6 +61,12 @@ final class RiskCheck implements ClusterCheck {
                                     "set up backups as docs/recovery.md describes")
                             .as(Severity.NOTE));
         }
+        facts.view()
+                .problems()
+                .forEach(each ->
+                        found.add(risk(each, "correct this key in the DCS").about("store")));
+        found.addAll(differences(facts, "the agents", MemberReport::agent));
+        found.addAll(differences(facts, "the PostgreSQL servers", MemberReport::serverRelease));
         // A Patroni leader raises no alarm for a slot that retains WAL.
         if (facts.members().stream().noneMatch(m -> facts.raises(m, AlarmCode.SLOT_RETAINS_WAL))) {
             ClusterStatus status = facts.view().status();
@@ -121,6 +131,22 @@ final class RiskCheck implements ClusterCheck {
                             cluster.command("restart", "--rolling")));
         }
         return found;
+    }
+
+    /// @param version returns null if a member does not report it
+    private static List<Finding> differences(
+            HealthFacts facts, String what, Function<MemberReport, @Nullable String> version) {
+        Map<String, String> names = new TreeMap<>();
+        for (MemberName name : facts.view().members().keySet()) {
+            String own = version.apply(facts.report(name));
+            if (own != null) {
+                names.merge(own, own + " on " + name, (known, _) -> known + ", " + name);
+            }
+        }
+        String message = what + " differ: " + String.join("; ", names.values());
+        return names.size() < 2
+                ? List.of()
+                : List.of(risk(message, "upgrade the remaining members").about("versions"));
     }
 
     private static Finding risk(String message, String remedy) {

@@ -1,6 +1,7 @@
 package io.tamada.simulator.sweep;
 
 import io.tamada.dcs.Json;
+import io.tamada.dcs.health.ClusterHealth;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.health.internal.Claim;
 import io.tamada.dcs.health.internal.HealthFacts;
@@ -46,7 +47,7 @@ final class Verdicts {
                         Judgement.settings(view),
                         !stage.world().store().isSilent(),
                         reports);
-        return Claim.all(facts, null).stream()
+        return Claim.all(facts, ClusterHealth.of(facts), null).stream()
                 .anyMatch(
                         claim -> claim.id().equals("writes_survive_host_loss") && claim.isProven());
     }

@@ -25,7 +25,7 @@ public final class OneVerdict implements Check {
 
     private static final List<String> STATES = List.of("healthy", "degraded", "unavailable");
     private static final Pattern LINE =
-            Pattern.compile("[Hh]ealth:? +(healthy|degraded|unavailable),");
+            Pattern.compile("[Hh]ealth:? +(healthy|degraded|unavailable)[,.]");
     private static final Pattern METRIC = Pattern.compile("(?m)^tamada_cluster_health\\S* (\\d)");
 
     @Override
