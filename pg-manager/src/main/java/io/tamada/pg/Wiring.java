@@ -58,6 +58,7 @@ import io.tamada.pg.server.FileState;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.OrphanedProcesses;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.PublishedAddress;
 import io.tamada.pg.server.ServerEvents;
@@ -90,7 +91,6 @@ import io.tamada.pg.timeline.LocalLineage;
 import io.tamada.pg.timeline.OriginFile;
 import io.tamada.pg.timeline.OwnWal;
 import io.tamada.pg.timeline.TargetTimeline;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -113,6 +113,7 @@ final class Wiring {
     final Callbacks scripts = new Callbacks(new CommandRunner());
 
     final Background background;
+    final PgInstance instance;
     final DataDirectory data;
     final ConfigFiles files;
     final Programs programs;
@@ -161,15 +162,15 @@ final class Wiring {
         this.settings = settings;
         this.time = time;
         background = new Background(time);
-        Path dataDirectory = settings.get().dataDir;
-        data = new DataDirectory(dataDirectory);
-        writers = new DataWriters(dataDirectory, runner);
-        binaries = new Binaries(settings);
-        control = new ControlFile(data, binaries, runner);
-        postmaster = new Postmaster(data, binaries);
-        files = new ConfigFiles(settings, data);
+        instance = new PgInstance(settings, time, runner);
+        data = instance.data();
+        writers = new DataWriters(data.root(), runner);
+        binaries = instance.binaries();
+        control = instance.control();
+        postmaster = instance.postmaster();
+        files = instance.files();
         autoConf = new AutoConf(data);
-        programs = new Programs(data, binaries, runner);
+        programs = instance.programs();
         logins = new Logins(settings, data, postmaster, binaries, runner);
         sources = new SourceCheck(settings, logins);
         lastUpstream = new LastUpstream(settings, data, files, control, logins, sources);
@@ -178,7 +179,7 @@ final class Wiring {
         closed = new ClosedStandby(data, control, postmaster, session);
         orphans = new OrphanedProcesses(data, binaries, writers, actions);
         store = new DataStore(settings, programs, control, writers, orphans, actions, creation);
-        records = new WalRecords(data, binaries, runner);
+        records = instance.walRecords();
         origin = new OriginFile(background, data, postmaster);
         lineage = new LocalLineage(data, postmaster);
         address = new PublishedAddress(data, postmaster);

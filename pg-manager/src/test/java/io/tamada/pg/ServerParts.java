@@ -11,6 +11,7 @@ import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.server.OrphanedProcesses;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
@@ -24,6 +25,7 @@ public final class ServerParts {
     public final ServerSettings settings;
     public final CommandRunner runner = new CommandRunner();
     public final Actions actions = new Actions(() -> false);
+    public final PgInstance instance;
     public final DataDirectory data;
     public final Binaries binaries;
     public final ControlFile control;
@@ -37,12 +39,13 @@ public final class ServerParts {
 
     ServerParts(ServerSettings settings) {
         this.settings = settings;
-        data = new DataDirectory(settings.dataDir);
-        binaries = new Binaries(() -> settings);
-        control = new ControlFile(data, binaries, runner);
-        postmaster = new Postmaster(data, binaries);
-        files = new ConfigFiles(() -> settings, data);
-        programs = new Programs(data, binaries, runner);
+        instance = PgInstance.of(settings, runner);
+        data = instance.data();
+        binaries = instance.binaries();
+        control = instance.control();
+        postmaster = instance.postmaster();
+        files = instance.files();
+        programs = instance.programs();
         logins = new Logins(() -> settings, data, postmaster, binaries, runner);
         sources = new SourceCheck(() -> settings, logins);
         sql = new KeptSession(kind -> Sql.open(logins.local().replicating(kind)));
