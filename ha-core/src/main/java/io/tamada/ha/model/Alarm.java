@@ -74,19 +74,12 @@ public record Alarm(
 
     /// Whether the member does not do its job as a primary or a standby.
     public boolean disablesMember() {
-        return severity == Severity.CRITICAL || (!isNote() && isMemberFault());
-    }
-
-    /// A DCS that routes clients to the members has its own code, with one of these endings.
-    private boolean isMemberFault() {
-        return MEMBER_FAULTS.contains(code)
-                || code.endsWith("_service_differs")
-                || code.endsWith("_routing_differs");
+        return severity == Severity.CRITICAL || (!isNote() && MEMBER_FAULTS.contains(code));
     }
 
     /// Returns this alarm as a member has it while another one leads.
     public Alarm onStandby() {
-        return severity == Severity.CRITICAL && isMemberFault()
+        return severity == Severity.CRITICAL && MEMBER_FAULTS.contains(code)
                 ? new Alarm(code, Severity.WARNING, since, message, remedy)
                 : this;
     }
