@@ -122,6 +122,20 @@ class DoctorCommandTest {
     }
 
     @Test
+    void aNoteThatIsAlsoAReasonIsPrintedOnce() {
+        bench.api("pg0")
+                .answer(
+                        "GET /health",
+                        200,
+                        """
+                        {"state":"running","role":"primary","xlog":{"location":50331744},
+                         "tamada":{"notes":[{"code":"wal_not_archived","severity":"note",
+                                             "message":"3 segments wait"}]}}
+                        """);
+        assertThat(bench.run("doctor").out()).containsOnlyOnce("pg0: 3 segments wait");
+    }
+
+    @Test
     void aClusterWithoutAnArchiveGetsANote() {
         bench.api("pg0")
                 .answer(

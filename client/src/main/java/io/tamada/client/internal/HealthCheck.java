@@ -52,6 +52,7 @@ public final class HealthCheck {
         ClusterCheck.all().stream()
                 .filter(check -> !check.affectsVerdict())
                 .flatMap(check -> check.run(cluster).stream())
+                .filter(finding -> !isReason(finding, health))
                 .forEach(finding -> found.add(verdict(finding)));
         for (MemberStatus member : view.members()) {
             String name = member.name().value();
@@ -140,6 +141,14 @@ public final class HealthCheck {
                         took + "; a slow DCS can make the leader lease expire",
                         "check the disks and the network of the DCS servers")
                 : Verdict.ok("store", took);
+    }
+
+    /// A member's note can also be a reason of the verdict, and is then reported only as that.
+    private static boolean isReason(Finding finding, ClusterHealth health) {
+        return health.reasons().stream()
+                .anyMatch(reason ->
+                        reason.about().equals(finding.subject())
+                                && reason.alarm().message().equals(finding.message()));
     }
 
     private static List<Verdict> clocks(ClusterAccess access, List<MemberStatus> members) {

@@ -333,7 +333,6 @@ public final class MetricsText {
         return status.settings().timings().ttl().toNanos();
     }
 
-    /// Omitted while the DCS is unreachable, because the published positions are stale.
     private void drained() {
         head(
                 "tamada_member_drained",
@@ -344,6 +343,7 @@ public final class MetricsText {
                 .forEach(name -> sample("tamada_member_drained", "1", "member", name.value()));
     }
 
+    /// Omitted while the DCS is unreachable, because the published positions are stale.
     private void walGaps() {
         ClusterView view = status.view();
         if (view == null || !status.isViewFreshAt(now)) {
