@@ -162,7 +162,7 @@ final class Wiring {
         this.settings = settings;
         this.time = time;
         background = new Background(time);
-        instance = new PgInstance(settings, time, runner);
+        instance = new PgInstance(settings, ordered::cluster, time, runner);
         data = instance.data();
         writers = new DataWriters(data.root(), runner);
         binaries = instance.binaries();
@@ -171,18 +171,18 @@ final class Wiring {
         files = instance.files();
         autoConf = new AutoConf(data);
         programs = instance.programs();
-        logins = new Logins(settings, data, postmaster, binaries, runner);
+        logins = new Logins(instance, runner);
         sources = new SourceCheck(settings, logins);
         lastUpstream = new LastUpstream(settings, data, files, control, logins, sources);
-        checkpointer = new Checkpointer(data, postmaster, session);
-        ownWal = new OwnWal(data, control, postmaster, files);
-        closed = new ClosedStandby(data, control, postmaster, session);
-        orphans = new OrphanedProcesses(data, binaries, writers, actions);
-        store = new DataStore(settings, programs, control, writers, orphans, actions, creation);
+        checkpointer = new Checkpointer(instance, session);
+        ownWal = new OwnWal(instance);
+        closed = new ClosedStandby(instance, session);
+        orphans = new OrphanedProcesses(instance, writers, actions);
+        store = new DataStore(instance, writers, orphans, actions, creation);
         records = instance.walRecords();
-        origin = new OriginFile(background, data, postmaster);
-        lineage = new LocalLineage(data, postmaster);
-        address = new PublishedAddress(data, postmaster);
+        origin = new OriginFile(background, instance);
+        lineage = new LocalLineage(instance);
+        address = new PublishedAddress(instance);
 
         checkpoint = new PromotionCheckpoint(background, postmaster, logins, session, changes);
         archive =
@@ -199,16 +199,11 @@ final class Wiring {
                         ordered,
                         role,
                         actions);
-        target =
-                new TargetTimeline(background, data, control, files, closed, archive::fetchHistory);
+        target = new TargetTimeline(background, instance, closed, archive::fetchHistory);
         configuration =
                 new Configuration(
                         background,
-                        settings,
-                        data,
-                        control,
-                        postmaster,
-                        programs,
+                        instance,
                         session,
                         ordered,
                         fileState,

@@ -46,17 +46,15 @@ public final class ServerParts {
         postmaster = instance.postmaster();
         files = instance.files();
         programs = instance.programs();
-        logins = new Logins(() -> settings, data, postmaster, binaries, runner);
+        logins = new Logins(instance, runner);
         sources = new SourceCheck(() -> settings, logins);
         sql = new KeptSession(kind -> Sql.open(logins.local().replicating(kind)));
         DataWriters writers = new DataWriters(settings.dataDir, runner);
         store =
                 new DataStore(
-                        () -> settings,
-                        programs,
-                        control,
+                        instance,
                         writers,
-                        new OrphanedProcesses(data, binaries, writers, actions),
+                        new OrphanedProcesses(instance, writers, actions),
                         actions,
                         new DataCreation());
     }

@@ -9,20 +9,16 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.reconcile.Reconciler;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.ConfigurationCheck;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.config.trial.Trials;
 import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.Programs;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.server.FileState;
 import io.tamada.pg.server.OrderedSettings;
-import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.StartRecord.Fallback;
@@ -65,11 +61,7 @@ public final class Configuration implements AutoCloseable {
 
     private static final String FILES = "configuration files";
 
-    private final TimeSource time;
-    private final Supplier<ServerSettings> settings;
-    private final DataDirectory data;
-    private final ControlFile control;
-    private final Programs programs;
+    private final PgInstance instance;
     private final OrderedSettings ordered;
     private final FileState state;
     private final ServerRole role;
@@ -85,7 +77,6 @@ public final class Configuration implements AutoCloseable {
     private final ConfigReport report;
     private final Contents contents;
     private final StandbySettings standby;
-    private final ConfigFiles files;
     private final HeldBackCommits heldBack;
     private final ConfigWriter writer;
     private final Starts starts;
@@ -97,17 +88,12 @@ public final class Configuration implements AutoCloseable {
 
     private volatile String comparedAt = "";
 
-    /// @param settings returns the current settings
     /// @param bootstrapping tells whether a bootstrap is in progress, which has the files to itself
     /// @param unwritable tells why the data directory cannot be written
     /// @param changed wakes the engine
     public Configuration(
             Background background,
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            ControlFile control,
-            Postmaster postmaster,
-            Programs programs,
+            PgInstance instance,
             KeptSession sql,
             OrderedSettings ordered,
             FileState state,
@@ -118,11 +104,7 @@ public final class Configuration implements AutoCloseable {
             TargetTimeline target,
             Actions actions,
             Runnable changed) {
-        time = background.time();
-        this.settings = settings;
-        this.data = data;
-        this.control = control;
-        this.programs = programs;
+        this.instance = instance;
         this.ordered = ordered;
         this.state = state;
         this.role = role;
@@ -131,27 +113,28 @@ public final class Configuration implements AutoCloseable {
         this.target = target;
         this.actions = actions;
         this.changed = changed;
-        files = new ConfigFiles(settings, data);
-        running = new RunningParameters(data, files, postmaster, sql);
-        lastGood = new LastGood(settings, data, files, postmaster, programs);
-        trials = new Trials(background, settings, programs, lastGood::inForce, this::trialEnded);
-        report = new ConfigReport(trials, lastGood, running, programs, role);
-        SyncSetting sync = new SyncSetting(ordered, files, programs, running, bootstrapping);
-        contents =
-                new Contents(
-                        settings, files, programs, control, ordered, trials, lastGood, sync,
-                        report);
-        StreamLogin login =
-                new StreamLogin(background, data, files, sql, running, this::rewriteSoon);
-        standby =
-                new StandbySettings(settings, data, files, programs, ordered, role, trials, login);
-        heldBack = new HeldBackCommits(data, files, programs);
-        writer = new ConfigWriter(data, files, postmaster, sql, ordered, state);
-        starts = new Starts(lastGood, programs, bootstrapping);
-        restart = new RestartCheck(data, unwritable, programs, sql, trials, role);
+        running = new RunningParameters(instance, sql);
+        lastGood = new LastGood(instance);
+        trials = new Trials(background, instance, lastGood::inForce, this::trialEnded);
+        report = new ConfigReport(trials, lastGood, running, instance.programs(), role);
+        SyncSetting sync = new SyncSetting(instance, ordered, running, bootstrapping);
+        contents = new Contents(instance, ordered, trials, lastGood, sync, report);
+        StreamLogin login = new StreamLogin(background, instance, sql, running, this::rewriteSoon);
+        standby = new StandbySettings(instance, role, trials, login);
+        heldBack = new HeldBackCommits(instance);
+        writer =
+                new ConfigWriter(
+                        instance.data(),
+                        instance.files(),
+                        instance.postmaster(),
+                        sql,
+                        ordered,
+                        state);
+        starts = new Starts(lastGood, instance.programs(), bootstrapping);
+        restart = new RestartCheck(instance, unwritable, sql, trials, role);
         rewrites =
                 new Reconciler(
-                        time,
+                        instance.time(),
                         ServerAlarms.CONFIGURATION_NOT_INSTALLED,
                         Duration.ofSeconds(10),
                         "check that the agent can write the configuration files and log in to the server");
@@ -172,11 +155,11 @@ public final class Configuration implements AutoCloseable {
     public TaskResult startOrFallBack(boolean crashed, Start start) throws InterruptedException {
         if (!trials.submit(ordered.cluster())
                 && !(crashed && trials.verdict(role.current()) != null)) {
-            trials.awaitVerdict(Deadline.after(time, TRIAL_WAIT));
+            trials.awaitVerdict(Deadline.after(instance.time(), TRIAL_WAIT));
         }
         TaskResult result = starts.run(start);
         if (result instanceof TaskResult.Failed
-                && RecoverySettings.readsArchive(settings.get(), ordered.cluster())) {
+                && RecoverySettings.readsArchive(instance.settings(), ordered.cluster())) {
             // The program of restore_command may have been removed since its trial.
             trials.repeat();
         }
@@ -191,7 +174,8 @@ public final class Configuration implements AutoCloseable {
             throws IOException, InterruptedException {
         try (ConfigEdit _ = edit()) {
             contents.serverRuns(PgVersion.UNKNOWN);
-            ControlFile.Read read = recovery == null ? null : control.readAll(Binaries.QUICK);
+            ControlFile.Read read =
+                    recovery == null ? null : instance.control().readAll(Binaries.QUICK);
             Content content = contents.of(as, recovery != null, read);
             if (recovery != null && !isStandby && recovery.endsByItself()) {
                 content = content.withoutHotStandby();
@@ -260,13 +244,13 @@ public final class Configuration implements AutoCloseable {
 
     /// Ensures that the stopped server's next start, by any tool, is as a standby.
     public void markStandby() throws IOException, InterruptedException {
-        writer.markStandby(programs.version());
+        writer.markStandby(instance.programs().version());
     }
 
     /// Removes the recovery settings of a custom bootstrap method.
     public void becomeOrdinary() throws InterruptedException {
         try {
-            writer.writeMarks(null, false, programs.version());
+            writer.writeMarks(null, false, instance.programs().version());
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -284,7 +268,7 @@ public final class Configuration implements AutoCloseable {
         if (trials.submit(ordered.cluster())) {
             trials.repeat();
         }
-        boolean _ = awaitInstalled(Deadline.after(time, TRIAL_WAIT));
+        boolean _ = awaitInstalled(Deadline.after(instance.time(), TRIAL_WAIT));
         String found = restartObstacle();
         if (found == null) {
             found = trials.failure(role.current());
@@ -353,7 +337,8 @@ public final class Configuration implements AutoCloseable {
     /// before any other callback.
     public void join() {
         if (!callbacks.knowServer() && isInService()) {
-            changeRole(data.hasRecoverySignal() ? MemberRole.REPLICA : MemberRole.PRIMARY);
+            changeRole(
+                    instance.data().hasRecoverySignal() ? MemberRole.REPLICA : MemberRole.PRIMARY);
         }
     }
 
@@ -379,7 +364,7 @@ public final class Configuration implements AutoCloseable {
     /// Waits until nobody else writes the files.
     public ConfigEdit edit() throws InterruptedException {
         writer.lock.lockInterruptibly();
-        return new ConfigEdit(data, role, state, contents, standby, heldBack, writer);
+        return new ConfigEdit(instance.data(), role, state, contents, standby, heldBack, writer);
     }
 
     /// Takes note of a probe that the server has answered.
@@ -399,7 +384,7 @@ public final class Configuration implements AutoCloseable {
 
     /// Whether the server refuses logical consumers until it reloads its files as a primary.
     public boolean refusesConsumers() {
-        return files.includesDecodingGate();
+        return instance.files().includesDecodingGate();
     }
 
     /// Returns the recovery settings with which the running standby may follow an upstream now.
@@ -510,7 +495,7 @@ public final class Configuration implements AutoCloseable {
             return;
         }
         state.rewriteBegins();
-        if (install(Deadline.after(time, RELOAD_WAIT), notifyCallback)
+        if (install(Deadline.after(instance.time(), RELOAD_WAIT), notifyCallback)
                 instanceof OrderResult.Failed(String why)) {
             boolean _ =
                     rewrites.observed(FILES, "the server does not have its current configuration");
@@ -573,7 +558,9 @@ public final class Configuration implements AutoCloseable {
     public ConfigurationCheck check(ServerSettings candidate, ClusterSettings cluster)
             throws InterruptedException {
         return report.check(
-                candidate, cluster, ConfigEdit.fitting(role.current(), data.hasRecoverySignal()));
+                candidate,
+                cluster,
+                ConfigEdit.fitting(role.current(), instance.data().hasRecoverySignal()));
     }
 
     /// Waits until the trials in progress have ended and their result is installed.

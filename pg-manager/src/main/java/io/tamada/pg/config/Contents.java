@@ -4,13 +4,12 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.pg.archive.Archive;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.config.trial.Trials;
 import io.tamada.pg.config.trial.Verdict;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.Programs;
 import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerConfig;
@@ -19,7 +18,6 @@ import io.tamada.pg.sql.PgVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Derives the [Content] of the files from the user's settings and the policy's orders. Never waits
@@ -28,10 +26,7 @@ final class Contents {
 
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
 
-    private final Supplier<ServerSettings> current;
-    private final ConfigFiles files;
-    private final Programs programs;
-    private final ControlFile controlFile;
+    private final PgInstance instance;
     private final OrderedSettings ordered;
     private final Trials trials;
     private final LastGood lastGood;
@@ -42,19 +37,13 @@ final class Contents {
     private volatile PgVersion running = PgVersion.UNKNOWN;
 
     Contents(
-            Supplier<ServerSettings> current,
-            ConfigFiles files,
-            Programs programs,
-            ControlFile controlFile,
+            PgInstance instance,
             OrderedSettings ordered,
             Trials trials,
             LastGood lastGood,
             SyncSetting sync,
             ConfigReport report) {
-        this.current = current;
-        this.files = files;
-        this.programs = programs;
-        this.controlFile = controlFile;
+        this.instance = instance;
         this.ordered = ordered;
         this.trials = trials;
         this.lastGood = lastGood;
@@ -70,16 +59,16 @@ final class Contents {
     }
 
     Content of(MemberRole role, boolean standby) throws IOException, InterruptedException {
-        return of(role, standby, standby ? controlFile.recent(CONTROL_WAIT) : null);
+        return of(role, standby, standby ? instance.control().recent(CONTROL_WAIT) : null);
     }
 
     /// @param control in recovery, limits must be at least those of the server that wrote the WAL
     Content of(MemberRole role, boolean standby, ControlFile.@Nullable Read control)
             throws IOException, InterruptedException {
-        ServerSettings settings = current.get();
+        ServerSettings settings = instance.settings();
         ClusterSettings cluster = ordered.cluster();
         PgVersion seen = running;
-        PgVersion installed = programs.version();
+        PgVersion installed = instance.programs().version();
         PgVersion version = seen.major() == installed.major() ? seen : installed;
         Verdict verdict = trials.verdict(role);
         ConfigPlan.Write choice =
@@ -107,7 +96,7 @@ final class Contents {
                 choice,
                 StandbySlots.managed(
                         parameters,
-                        name -> files.inherited(config.customConf(), name),
+                        name -> instance.files().inherited(config.customConf(), name),
                         cluster,
                         version,
                         ordered.slotsBehind(),

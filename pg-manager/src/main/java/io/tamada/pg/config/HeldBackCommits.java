@@ -2,12 +2,11 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.Upstream;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.config.file.DecodingGate;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.Programs;
 import io.tamada.pg.format.SlotState;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.sql.SqlProbe;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,20 +19,16 @@ import org.jspecify.annotations.Nullable;
 /// it is promoted again or gets an upstream, which it does only on the leader's history.
 final class HeldBackCommits {
 
-    private final DataDirectory data;
-    private final ConfigFiles files;
-    private final Programs programs;
+    private final PgInstance instance;
     private final DecodingGate gate;
 
     /// Whether the running server was seen streaming from one that has all its WAL, or without a
     /// slot whose consumer waits for standbys.
     private volatile boolean needless;
 
-    HeldBackCommits(DataDirectory data, ConfigFiles files, Programs programs) {
-        this.data = data;
-        this.files = files;
-        this.programs = programs;
-        gate = new DecodingGate(data);
+    HeldBackCommits(PgInstance instance) {
+        this.instance = instance;
+        gate = new DecodingGate(instance.data());
     }
 
     /// Called before `postgresql.conf` is written for the start of a standby.
@@ -53,7 +48,7 @@ final class HeldBackCommits {
                                         && wasPrimary
                                         && hasLogicalSlot()
                                         && consumersWait(content)));
-        if (holdsBack && programs.hasParameter(DecodingGate.PARAMETER)) {
+        if (holdsBack && instance.programs().hasParameter(DecodingGate.PARAMETER)) {
             gate.close();
         } else {
             gate.open();
@@ -85,12 +80,12 @@ final class HeldBackCommits {
         needless =
                 "".equals(facts.outputPlugins())
                         && (!facts.standby() || streams || facts.withFailoverOption().isEmpty())
-                        && files.includesDecodingGate();
+                        && instance.files().includesDecodingGate();
         return needless;
     }
 
     private boolean hasLogicalSlot() throws IOException {
-        for (Path slot : DataDirectory.entries(data.file("pg_replslot"))) {
+        for (Path slot : DataDirectory.entries(instance.data().file("pg_replslot"))) {
             Path state = slot.resolve("state");
             if (Files.exists(state) && new SlotState(Input.storedBytes(state)).isLogical()) {
                 return true;
@@ -101,6 +96,8 @@ final class HeldBackCommits {
 
     private boolean consumersWait(Content content) throws IOException, InterruptedException {
         return content.parameters().values().containsKey(StandbySlots.NAME)
-                || !programs.configured(files.conf(), StandbySlots.NAME).isEmpty();
+                || !instance.programs()
+                        .configured(instance.files().conf(), StandbySlots.NAME)
+                        .isEmpty();
     }
 }

@@ -2,18 +2,13 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.pg.config.ConfigPlan.Write;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.config.trial.Verdict;
-import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.Programs;
-import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.server.StartRecord.Fallback;
 import io.tamada.pg.settings.ServerConfig;
-import io.tamada.pg.settings.ServerSettings;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Remembers the configuration that is installed and the one that was last in effect, which
@@ -32,32 +27,19 @@ final class LastGood {
     /// it.
     private @Nullable Fallback lifted;
 
-    private final Supplier<ServerSettings> settings;
-    private final DataDirectory data;
-    private final ConfigFiles files;
-    private final Postmaster postmaster;
-    private final Programs programs;
+    private final PgInstance instance;
 
-    LastGood(
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            ConfigFiles files,
-            Postmaster postmaster,
-            Programs programs) {
-        this.settings = settings;
-        this.data = data;
-        this.files = files;
-        this.postmaster = postmaster;
-        this.programs = programs;
+    LastGood(PgInstance instance) {
+        this.instance = instance;
     }
 
     /// Returns null if this member's server has never run.
     synchronized @Nullable StartRecord record() throws InterruptedException {
         if (record == null) {
-            StartRecord stored = StartRecord.read(data, settings.get().name);
+            StartRecord stored = StartRecord.read(instance.data(), instance.settings().name);
             Fallback wide = stored == null ? null : stored.fallback();
             if (stored != null && wide != null) {
-                Set<String> startupOnly = programs.startupParameters();
+                Set<String> startupOnly = instance.programs().startupParameters();
                 Predicate<String> allowed = name -> ConfigPlan.isRestorable(name, startupOnly);
                 lifted = wide.only(allowed.negate());
                 stored = new StartRecord(stored.started(), wide.only(allowed));
@@ -70,14 +52,14 @@ final class LastGood {
     /// Returns what stays in force instead of a rejected change. Returns null if this member's
     /// server has never run, because the files are then those of `initdb` or of another member.
     synchronized @Nullable ServerConfig inForce() throws InterruptedException {
-        if (record() == null && postmaster.find() == null) {
+        if (record() == null && instance.postmaster().find() == null) {
             return null;
         }
         Write now = installed;
         if (now != null) {
             return now.config();
         }
-        ServerConfig written = files.readConfig();
+        ServerConfig written = instance.files().readConfig();
         return lifted == null ? written : written.with(lifted.settings(), lifted.failed());
     }
 
@@ -124,7 +106,7 @@ final class LastGood {
 
     private void save(StartRecord next) {
         record = next;
-        next.write(data, settings.get().name);
+        next.write(instance.data(), instance.settings().name);
     }
 
     /// Replaces the fallback for the next start.

@@ -2,8 +2,7 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.Finding;
 import io.tamada.pg.config.trial.Trials;
-import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.Programs;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.sql.KeptSession;
@@ -19,23 +18,20 @@ final class RestartCheck {
     /// Why the running server would fail to restart; null if no problem is known.
     private volatile @Nullable String obstacle;
 
-    private final DataDirectory data;
+    private final PgInstance instance;
     private final Supplier<@Nullable String> unwritable;
-    private final Programs programs;
     private final KeptSession sql;
     private final Trials trials;
     private final ServerRole role;
 
     RestartCheck(
-            DataDirectory data,
+            PgInstance instance,
             Supplier<@Nullable String> unwritable,
-            Programs programs,
             KeptSession sql,
             Trials trials,
             ServerRole role) {
-        this.data = data;
+        this.instance = instance;
         this.unwritable = unwritable;
-        this.programs = programs;
         this.sql = sql;
         this.trials = trials;
         this.role = role;
@@ -44,12 +40,12 @@ final class RestartCheck {
     /// Returns why the running server certainly cannot restart. Logs and reports that, or else the
     /// failure of a trial start.
     @Nullable String check() throws InterruptedException {
-        String certain = programs.obstacle();
+        String certain = instance.programs().obstacle();
         if (certain == null) {
             certain = unwritable.get();
         }
         if (certain == null) {
-            certain = PreloadedLibraries.missing(sql, data.root());
+            certain = PreloadedLibraries.missing(sql, instance.data().root());
         }
         String found = certain != null ? certain : trials.failure(role.current());
         if (found != null && !found.equals(obstacle)) {

@@ -1,10 +1,9 @@
 package io.tamada.pg.config;
 
 import io.tamada.ha.model.PendingRestart;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.config.file.RestoreGate;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.ControlledParameter;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerStatus;
 import io.tamada.pg.settings.RecoverySettings;
@@ -35,27 +34,22 @@ final class RunningParameters {
 
     private static final int NAME_BYTES_MAX = 63;
 
-    private final DataDirectory data;
-    private final ConfigFiles files;
-    private final Postmaster postmaster;
+    private final PgInstance instance;
     private final KeptSession sql;
 
-    RunningParameters(
-            DataDirectory data, ConfigFiles files, Postmaster postmaster, KeptSession sql) {
-        this.data = data;
-        this.files = files;
-        this.postmaster = postmaster;
+    RunningParameters(PgInstance instance, KeptSession sql) {
+        this.instance = instance;
         this.sql = sql;
     }
 
     boolean exists() {
-        return postmaster.find() != null;
+        return instance.postmaster().find() != null;
     }
 
     boolean isReady() {
-        Postmaster.Running running = postmaster.find();
+        Postmaster.Running running = instance.postmaster().find();
         return running != null
-                && ServerStatus.of(running.file(), data.version(), sql).equals("ready");
+                && ServerStatus.of(running.file(), instance.data().version(), sql).equals("ready");
     }
 
     String synchronousNames() throws SQLException {
@@ -152,14 +146,14 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
 
     /// Returns the changed recovery settings that older versions read only at startup.
     PendingRestart pending(RecoverySettings recovery) throws SQLException {
-        PgVersion version = data.version();
+        PgVersion version = instance.data().version();
         if (version.atLeast(140_000)) {
             return PendingRestart.NONE;
         }
         Map<String, PendingRestart.Change> reasons = new TreeMap<>();
         String wanted = recovery.parameters().getOrDefault("restore_command", "");
         String present = inForce("restore_command");
-        if (!new RestoreGate(data).wrap(wanted).equals(present)) {
+        if (!new RestoreGate(instance.data()).wrap(wanted).equals(present)) {
             // The command may contain a key.
             reasons.put("restore_command", new PendingRestart.Change("?", "?"));
         }
@@ -188,8 +182,8 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
     }
 
     private String inForce(String name) throws SQLException {
-        return data.version().atLeast(120_000)
+        return instance.data().version().atLeast(120_000)
                 ? String.valueOf(sql.one("SELECT current_setting('" + name + "')"))
-                : files.recoverySetting(name);
+                : instance.files().recoverySetting(name);
     }
 }

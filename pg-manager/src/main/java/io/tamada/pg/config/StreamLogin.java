@@ -2,11 +2,9 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.config.file.ConfigFiles;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.LoginRehearsal;
@@ -33,12 +31,10 @@ final class StreamLogin {
 
     private static final Duration POLL = Duration.ofSeconds(1);
 
-    private final DataDirectory data;
-    private final ConfigFiles files;
+    private final PgInstance instance;
     private final KeptSession sql;
     private final RunningParameters server;
     private final Job job;
-    private final TimeSource time;
     private final Runnable whenReleased;
     private @Nullable Change change;
 
@@ -48,7 +44,7 @@ final class StreamLogin {
         private final ServerSettings settings;
         private volatile boolean released;
         private Duration delay = Duration.ZERO;
-        private Deadline retry = Deadline.after(time, delay);
+        private Deadline retry = Deadline.after(instance.time(), delay);
 
         Change(String conninfo, ServerSettings settings) {
             this.conninfo = conninfo;
@@ -84,7 +80,7 @@ final class StreamLogin {
                             Sql.problem(e));
                 }
                 delay = LoginRehearsal.delayAfter(e, delay);
-                retry = Deadline.after(time, delay);
+                retry = Deadline.after(instance.time(), delay);
                 return true;
             }
         }
@@ -93,17 +89,14 @@ final class StreamLogin {
     /// @param whenReleased must have the files written again
     StreamLogin(
             Background background,
-            DataDirectory data,
-            ConfigFiles files,
+            PgInstance instance,
             KeptSession sql,
             RunningParameters server,
             Runnable whenReleased) {
-        this.data = data;
-        this.files = files;
+        this.instance = instance;
         this.sql = sql;
         this.server = server;
         job = background.job("try-replication-login");
-        time = background.time();
         this.whenReleased = whenReleased;
     }
 
@@ -111,13 +104,13 @@ final class StreamLogin {
     synchronized RecoverySettings usable(
             ServerSettings settings, Upstream upstream, RecoverySettings wanted) {
         String next = wanted.parameters().getOrDefault(CONNINFO, "");
-        String present = files.writtenRecoverySetting(CONNINFO);
+        String present = instance.files().writtenRecoverySetting(CONNINFO);
         ServerAddress address = RecoverySettings.address(upstream, settings);
         // Before PostgreSQL 13, the change waits for a restart anyway.
         if (address == null
                 || next.equals(present)
                 || !identity(next).equals(identity(present))
-                || !data.version().atLeast(130_000)) {
+                || !instance.data().version().atLeast(130_000)) {
             if (change != null) {
                 change.released = true;
                 change = null;

@@ -2,9 +2,8 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.ReplicationMode;
-import io.tamada.pg.config.file.ConfigFiles;
-import io.tamada.pg.format.Programs;
 import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.Parameters;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -18,20 +17,17 @@ final class SyncSetting {
     static final Set<String> NAME = Set.of(Parameters.SYNCHRONOUS_STANDBY_NAMES);
 
     private final OrderedSettings ordered;
-    private final ConfigFiles files;
-    private final Programs programs;
+    private final PgInstance instance;
     private final RunningParameters server;
     private final BooleanSupplier bootstrapping;
 
     SyncSetting(
+            PgInstance instance,
             OrderedSettings ordered,
-            ConfigFiles files,
-            Programs programs,
             RunningParameters server,
             BooleanSupplier bootstrapping) {
+        this.instance = instance;
         this.ordered = ordered;
-        this.files = files;
-        this.programs = programs;
         this.server = server;
         this.bootstrapping = bootstrapping;
     }
@@ -45,7 +41,8 @@ final class SyncSetting {
             names =
                     mode.isSynchronous()
                             ? found()
-                            : files.writtenByAnyAgent(Parameters.SYNCHRONOUS_STANDBY_NAMES);
+                            : instance.files()
+                                    .writtenByAnyAgent(Parameters.SYNCHRONOUS_STANDBY_NAMES);
             ordered.useSynchronousNames(names);
         }
         // Only the checkpointer enables synchronous waits, and it may be busy for minutes. A
@@ -60,7 +57,7 @@ final class SyncSetting {
     /// Returns the value set by Patroni, an earlier agent or an administrator. It is kept until the
     /// policy orders another: clearing it even briefly would acknowledge every waiting commit.
     private String found() throws IOException, InterruptedException {
-        String written = files.writtenByAnyAgent(Parameters.SYNCHRONOUS_STANDBY_NAMES);
+        String written = instance.files().writtenByAnyAgent(Parameters.SYNCHRONOUS_STANDBY_NAMES);
         if (server.exists()) {
             try {
                 String running = server.synchronousNames();
@@ -71,6 +68,7 @@ final class SyncSetting {
         }
         return written != null
                 ? written
-                : programs.configured(files.conf(), Parameters.SYNCHRONOUS_STANDBY_NAMES);
+                : instance.programs()
+                        .configured(instance.files().conf(), Parameters.SYNCHRONOUS_STANDBY_NAMES);
     }
 }

@@ -11,7 +11,6 @@ import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.Programs;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.CheckedDirectories;
 import io.tamada.pg.os.CommandRunner;
@@ -20,6 +19,7 @@ import io.tamada.pg.os.Job;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.os.TreeFlush;
 import io.tamada.pg.server.OrphanedProcesses;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
@@ -32,7 +32,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The only class that changes the [DataState], and that deletes or moves data. It records each
@@ -46,9 +45,7 @@ public final class DataStore {
     private static final Set<PosixFilePermission> ALLOWED =
             PosixFilePermissions.fromString("rwxr-x---");
 
-    private final Supplier<ServerSettings> settings;
-    private final Programs programs;
-    private final ControlFile control;
+    private final PgInstance instance;
     private final DataWriters writers;
     private final OrphanedProcesses orphans;
     private final Actions actions;
@@ -60,41 +57,33 @@ public final class DataStore {
     private final Set<String> firstLocation;
     private volatile boolean copy;
 
-    /// @param settings returns the current settings, whose data directory never changes
     public DataStore(
-            Supplier<ServerSettings> settings,
-            Programs programs,
-            ControlFile control,
+            PgInstance instance,
             DataWriters writers,
             OrphanedProcesses orphans,
             Actions actions,
             DataCreation creation) {
-        this.settings = settings;
-        this.programs = programs;
-        this.control = control;
+        this.instance = instance;
+        data = instance.data();
         this.writers = writers;
         this.orphans = orphans;
         this.actions = actions;
         this.creation = creation;
-        data = new DataDirectory(settings.get().dataDir);
-        intents = new IntentFile(data, settings);
+        intents = new IntentFile(data, instance::settings);
         mark = new CopyMark(data);
-        hostFiles = new HostFiles(data, settings, programs);
+        hostFiles = new HostFiles(data, instance::settings, instance.programs());
         firstLocation = DataLocation.of(data.root());
     }
 
     /// Returns one for work apart from a manager, which sees one set of settings.
     public static DataStore of(ServerSettings settings, Actions actions) {
-        DataDirectory data = new DataDirectory(settings.dataDir);
-        Binaries binaries = new Binaries(() -> settings);
         CommandRunner runner = new CommandRunner();
-        DataWriters writers = new DataWriters(data.root(), runner);
+        PgInstance instance = PgInstance.of(settings, runner);
+        DataWriters writers = new DataWriters(settings.dataDir, runner);
         return new DataStore(
-                () -> settings,
-                new Programs(data, binaries, runner),
-                new ControlFile(data, binaries, runner),
+                instance,
                 writers,
-                new OrphanedProcesses(data, binaries, writers, actions),
+                new OrphanedProcesses(instance, writers, actions),
                 actions,
                 new DataCreation());
     }
@@ -102,7 +91,7 @@ public final class DataStore {
     // ---- reading
 
     public DataState state() {
-        return DataState.read(settings.get());
+        return DataState.read(instance.settings());
     }
 
     /// Returns the directory, for reading.
@@ -236,7 +225,7 @@ public final class DataStore {
     /// Prepares, in addition, the start of a standby.
     public void beforeStandbyStart() throws IOException, InterruptedException {
         mark.keep();
-        RewoundWal.erase(data, control, actions, Map.of());
+        RewoundWal.erase(data, instance.control(), actions, Map.of());
     }
 
     /// Removes permissions that would prevent the server from starting; a custom method may have
@@ -331,7 +320,7 @@ public final class DataStore {
         CheckedDirectories checked = new CheckedDirectories();
         checked.add(List.of(data.root()));
         return new DataReplacement(
-                this, programs, writers, checked, intent(kind), mayHaveOperatorsData());
+                this, instance.programs(), writers, checked, intent(kind), mayHaveOperatorsData());
     }
 
     /// An operator may have copied a cluster into the directory of an interrupted clone or
@@ -365,7 +354,7 @@ public final class DataStore {
         if (earlier != null && earlier.kind().fills()) {
             return earlier.as(kind);
         }
-        String version = programs.version().majorText();
+        String version = instance.programs().version().majorText();
         if (data.isEmpty()) {
             return Intent.of(kind, version, earlier == null ? Map.of() : earlier.links());
         }
@@ -569,7 +558,7 @@ public final class DataStore {
     }
 
     private int timeline() throws IOException, InterruptedException {
-        ControlData read = control.read(Binaries.QUICK);
+        ControlData read = instance.control().read(Binaries.QUICK);
         return read == null ? 0 : read.latestTimeline().value();
     }
 
@@ -605,7 +594,8 @@ public final class DataStore {
 
     /// From `pg_rewind`'s first change until [#commitRewind], the data is [DataState.HalfRewound].
     public void beginRewind() throws IOException, InterruptedException {
-        intents.write(Intent.of(Intent.Kind.REWIND, programs.version().majorText(), Map.of()));
+        intents.write(
+                Intent.of(Intent.Kind.REWIND, instance.programs().version().majorText(), Map.of()));
     }
 
     /// Removes what `pg_rewind` should not have left. Can be repeated.
@@ -622,7 +612,7 @@ public final class DataStore {
                     DataDirectory.entries(slots));
             DurableFiles.sync(slots);
         }
-        RewoundWal.erase(data, control, actions, former);
+        RewoundWal.erase(data, instance.control(), actions, former);
         deleteInherited("promote");
         hostFiles.restore();
     }

@@ -1,45 +1,33 @@
 package io.tamada.pg.login;
 
-import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.Programs;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.settings.Binaries;
-import io.tamada.pg.settings.ServerSettings;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.SessionOptions;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// PostgreSQL's client programs on this host, and what they must be told to log in.
 final class Clients {
 
-    private final Supplier<ServerSettings> settings;
-    private final DataDirectory data;
-    private final Binaries binaries;
+    private final PgInstance instance;
     private final CommandRunner runner;
 
-    Clients(
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            Binaries binaries,
-            CommandRunner runner) {
-        this.settings = settings;
-        this.data = data;
-        this.binaries = binaries;
+    Clients(PgInstance instance, CommandRunner runner) {
+        this.instance = instance;
         this.runner = runner;
     }
 
     boolean hasPsql() {
-        return binaries.missing("psql") == null;
+        return instance.binaries().missing("psql") == null;
     }
 
     String path(String program) {
-        return binaries.path(program);
+        return instance.binaries().path(program);
     }
 
     CommandResult run(Command command, Duration timeout) throws InterruptedException {
@@ -47,19 +35,19 @@ final class Clients {
     }
 
     PgVersion version() throws InterruptedException {
-        return new Programs(data, binaries, runner).version();
+        return instance.programs().version();
     }
 
     @Nullable String krbsrvname() {
-        return settings.get().krbsrvname;
+        return instance.settings().krbsrvname;
     }
 
     /// Returns `PGOPTIONS` for a program that logs in with this role.
     String options(Credentials role) {
-        return SessionOptions.ofTool(data.version().number(), isSuperuser(role));
+        return SessionOptions.ofTool(instance.data().version().number(), isSuperuser(role));
     }
 
     boolean isSuperuser(Credentials role) {
-        return Objects.equals(role.username(), settings.get().superuser.username());
+        return Objects.equals(role.username(), instance.settings().superuser.username());
     }
 }

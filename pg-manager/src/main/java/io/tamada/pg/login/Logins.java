@@ -1,13 +1,10 @@
 package io.tamada.pg.login;
 
-import io.tamada.pg.config.file.ConfigFiles;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.hba.InitialRules;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.os.CommandRunner;
-import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.LocalAddress;
 import io.tamada.pg.sql.PgVersion;
@@ -29,40 +26,22 @@ public final class Logins {
     private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
 
-    private final Supplier<ServerSettings> settings;
-    private final DataDirectory data;
-    private final Postmaster postmaster;
-    private final ConfigFiles files;
+    private final PgInstance instance;
     private final Clients clients;
 
-    /// @param settings returns the current settings
-    public Logins(
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            Postmaster postmaster,
-            Binaries binaries,
-            CommandRunner runner) {
-        this.settings = settings;
-        this.data = data;
-        this.postmaster = postmaster;
-        files = new ConfigFiles(settings, data);
-        clients = new Clients(settings, data, binaries, runner);
+    public Logins(PgInstance instance, CommandRunner runner) {
+        this.instance = instance;
+        clients = new Clients(instance, runner);
     }
 
     /// Returns the logins of settings that no manager uses.
     public static Logins of(ServerSettings settings) {
-        DataDirectory data = new DataDirectory(settings.dataDir);
-        Binaries binaries = new Binaries(() -> settings);
-        return new Logins(
-                () -> settings,
-                data,
-                new Postmaster(data, binaries),
-                binaries,
-                new CommandRunner());
+        CommandRunner runner = new CommandRunner();
+        return new Logins(PgInstance.of(settings, runner), runner);
     }
 
     private ServerSettings settings() {
-        return settings.get();
+        return instance.settings();
     }
 
     /// Returns the connection target for the local server's current address.
@@ -72,7 +51,7 @@ public final class Logins {
 
     /// Whether the agent prefers the Unix-domain socket for its own server.
     public boolean usesSocket() {
-        return usesSocket(files::activeHba);
+        return usesSocket(instance.files()::activeHba);
     }
 
     /// The same under other access rules, which are read only if they matter.
@@ -88,7 +67,7 @@ public final class Logins {
 
     /// Returns the running server's address. The configured one may be pending a restart.
     public ServerAddress localAddress(boolean overSocket) {
-        PostmasterFile file = postmaster.file();
+        PostmasterFile file = instance.postmaster().file();
         String port =
                 file == null || file.port() == 0
                         ? settings().listen.port()
@@ -113,7 +92,7 @@ public final class Logins {
     /// Returns the role that may read another server's files. Before PostgreSQL 11 only the
     /// superuser may.
     public Credentials rewindRole() {
-        PgVersion version = data.version();
+        PgVersion version = instance.data().version();
         return version.isKnown() && !version.atLeast(110_000)
                 ? settings().superuser
                 : settings().rewind;
@@ -136,7 +115,8 @@ public final class Logins {
                 false,
                 ANSWER_TIMEOUT,
                 STATEMENT_TIMEOUT,
-                SessionOptions.ofVersion(data.version().number(), clients.isSuperuser(role)),
+                SessionOptions.ofVersion(
+                        instance.data().version().number(), clients.isSuperuser(role)),
                 false);
     }
 
@@ -175,12 +155,13 @@ public final class Logins {
     public Connection openRestored(Sql.Target target) throws SQLException {
         return settings().bootstrap.custom() == null
                 ? Sql.open(target)
-                : new TemporaryLogin(files, postmaster).open(target, () -> localAddress(true));
+                : new TemporaryLogin(instance.files(), instance.postmaster())
+                        .open(target, () -> localAddress(true));
     }
 
     /// Removes the access rule of [#openRestored] that a killed agent has left.
     public void removeTemporaryRule() throws IOException {
-        files.removeTemporaryRule();
+        instance.files().removeTemporaryRule();
     }
 
     /// Returns the login of one of PostgreSQL's programs.

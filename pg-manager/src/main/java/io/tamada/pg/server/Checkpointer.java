@@ -1,6 +1,5 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
@@ -38,13 +37,11 @@ public final class Checkpointer {
 
     private volatile boolean none;
 
-    private final DataDirectory data;
-    private final Postmaster postmaster;
+    private final PgInstance instance;
     private final KeptSession sql;
 
-    public Checkpointer(DataDirectory data, Postmaster postmaster, KeptSession sql) {
-        this.data = data;
-        this.postmaster = postmaster;
+    public Checkpointer(PgInstance instance, KeptSession sql) {
+        this.instance = instance;
         this.sql = sql;
     }
 
@@ -83,7 +80,8 @@ public final class Checkpointer {
     public boolean hasRead() throws SQLException {
         try {
             return "t".equals(sql.one(HAS_READ))
-                    || rests(data.version().atLeast(100_000) ? byWaitEvent() : byTitle());
+                    || rests(
+                            instance.data().version().atLeast(100_000) ? byWaitEvent() : byTitle());
         } catch (SQLException e) {
             if (!Sql.isStarting(e)) {
                 throw e;
@@ -103,6 +101,8 @@ public final class Checkpointer {
     }
 
     private @Nullable OsProcess byTitle() {
-        return ServerProcesses.checkpointer(postmaster).stream().findFirst().orElse(null);
+        return ServerProcesses.checkpointer(instance.postmaster()).stream()
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -4,7 +4,6 @@ import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalFiles;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.os.OsProcess;
@@ -46,16 +45,11 @@ public final class ClosedStandby {
     /// The last WAL receiver that was seen writing WAL. Between two segments it has no file open.
     private volatile @Nullable OsProcess streamed;
 
-    private final DataDirectory data;
-    private final ControlFile control;
-    private final Postmaster postmaster;
+    private final PgInstance instance;
     private final KeptSession sql;
 
-    public ClosedStandby(
-            DataDirectory data, ControlFile control, Postmaster postmaster, KeptSession sql) {
-        this.data = data;
-        this.control = control;
-        this.postmaster = postmaster;
+    public ClosedStandby(PgInstance instance, KeptSession sql) {
+        this.instance = instance;
         this.sql = sql;
     }
 
@@ -65,7 +59,9 @@ public final class ClosedStandby {
     ///   about to open
     public @Nullable Wal examine(long nowNanos) throws InterruptedException {
         OsProcess startup =
-                data.hasStandbySignal() ? ServerProcesses.listedStartup(postmaster) : null;
+                instance.data().hasStandbySignal()
+                        ? ServerProcesses.listedStartup(instance.postmaster())
+                        : null;
         if (startup == null) {
             return null;
         }
@@ -73,7 +69,7 @@ public final class ClosedStandby {
         Suspicion known = before != null && before.startup().equals(startup) ? before : null;
         boolean closed = known != null && known.closed();
         boolean waits = wait.isWaiting(startup);
-        OsProcess receiver = ServerProcesses.listedReceiver(postmaster);
+        OsProcess receiver = ServerProcesses.listedReceiver(instance.postmaster());
         Wal wal =
                 closed || waits || receiver != null
                         ? read(startup, waits, streaming(receiver))
@@ -97,7 +93,7 @@ public final class ClosedStandby {
             if (!Sql.isStarting(e)) {
                 throw e;
             }
-            OsProcess startup = ServerProcesses.listedStartup(postmaster);
+            OsProcess startup = ServerProcesses.listedStartup(instance.postmaster());
             Wal wal = startup == null ? null : read(startup, false, null);
             return wal == null ? Lsn.ZERO : wal.end();
         }
@@ -116,7 +112,7 @@ public final class ClosedStandby {
     /// @param waits whether replay has reached the end of the WAL
     private @Nullable Wal read(OsProcess startup, boolean waits, @Nullable OsProcess receiver)
             throws InterruptedException {
-        ControlFile.Read read = control.recent(CONTROL_WAIT);
+        ControlFile.Read read = instance.control().recent(CONTROL_WAIT);
         Lsn consistent = read == null ? null : read.control().minRecoveryEnd();
         if (read == null
                 || consistent == null
@@ -129,7 +125,7 @@ public final class ClosedStandby {
         WalSegment current = open == null ? null : WalSegment.parse(open, read.segmentSize());
         Lsn replayed = current == null ? consistent : Lsn.max(consistent, current.start());
         try {
-            WalFiles.End found = new WalFiles(data, read).endOfStandby(consistent);
+            WalFiles.End found = new WalFiles(instance.data(), read).endOfStandby(consistent);
             if (found == null) {
                 return null;
             }

@@ -2,7 +2,6 @@ package io.tamada.pg.server;
 
 import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
@@ -16,16 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// on the same data.
 public final class OrphanedProcesses {
 
-    private final DataDirectory data;
-    private final Binaries binaries;
+    private final PgInstance instance;
     private final DataWriters writers;
     private final Actions actions;
 
-    public OrphanedProcesses(
-            DataDirectory data, Binaries binaries, DataWriters writers, Actions actions) {
+    public OrphanedProcesses(PgInstance instance, DataWriters writers, Actions actions) {
+        this.instance = instance;
         this.actions = actions;
-        this.data = data;
-        this.binaries = binaries;
         this.writers = writers;
     }
 
@@ -71,10 +67,10 @@ public final class OrphanedProcesses {
 
     /// Patroni and earlier releases leave no record, so only these two can be found.
     private List<OsProcess> unrecorded() {
-        Path root = data.root();
+        Path root = instance.data().root();
         List<OsProcess> found = new ArrayList<>();
         for (String program : List.of("pg_rewind", "pg_basebackup")) {
-            String name = Path.of(binaries.name(program)).getFileName().toString();
+            String name = Path.of(instance.binaries().name(program)).getFileName().toString();
             found.addAll(
                     OsProcess.withArgument(name, List.of(root.toString(), "--pgdata=" + root)));
         }

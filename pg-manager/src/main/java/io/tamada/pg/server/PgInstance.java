@@ -1,5 +1,6 @@
 package io.tamada.pg.server;
 
+import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.config.file.ConfigFiles;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
 public final class PgInstance {
 
     private final Supplier<ServerSettings> settings;
+    private final Supplier<ClusterSettings> clusterSettings;
     private final TimeSource time;
     private final DataDirectory data;
     private final Binaries binaries;
@@ -32,8 +34,13 @@ public final class PgInstance {
 
     /// @param settings returns the current settings, whose data directory never changes
     /// @param runner runs the programs that read the data directory, such as `pg_controldata`
-    public PgInstance(Supplier<ServerSettings> settings, TimeSource time, CommandRunner runner) {
+    public PgInstance(
+            Supplier<ServerSettings> settings,
+            Supplier<ClusterSettings> clusterSettings,
+            TimeSource time,
+            CommandRunner runner) {
         this.settings = settings;
+        this.clusterSettings = clusterSettings;
         this.time = time;
         data = new DataDirectory(settings.get().dataDir);
         binaries = new Binaries(settings);
@@ -46,12 +53,18 @@ public final class PgInstance {
 
     /// Returns an instance with fixed settings, for work outside a manager.
     public static PgInstance of(ServerSettings settings, CommandRunner runner) {
-        return new PgInstance(() -> settings, new SystemTime(), runner);
+        return new PgInstance(
+                () -> settings, () -> ClusterSettings.DEFAULT, new SystemTime(), runner);
     }
 
     /// Returns the settings that are in effect now. The next call may return others.
     public ServerSettings settings() {
         return settings.get();
+    }
+
+    /// Returns the dynamic configuration that the engine has last passed on.
+    public ClusterSettings clusterSettings() {
+        return clusterSettings.get();
     }
 
     public TimeSource time() {

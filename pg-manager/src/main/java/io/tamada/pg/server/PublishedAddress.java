@@ -1,6 +1,5 @@
 package io.tamada.pg.server;
 
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.ServerAddress;
@@ -26,12 +25,10 @@ public final class PublishedAddress {
 
     private @Nullable Published last;
 
-    private final DataDirectory data;
-    private final Postmaster postmaster;
+    private final PgInstance instance;
 
-    public PublishedAddress(DataDirectory data, Postmaster postmaster) {
-        this.data = data;
-        this.postmaster = postmaster;
+    public PublishedAddress(PgInstance instance) {
+        this.instance = instance;
     }
 
     /// Returns the address to publish under these settings, which need not be applied yet.
@@ -91,7 +88,7 @@ public final class PublishedAddress {
 
     /// Returns null if no server listens on TCP.
     private @Nullable ServerAddress listening() {
-        Postmaster.Running running = postmaster.find();
+        Postmaster.Running running = instance.postmaster().find();
         if (running == null || running.file().listenAddress().isEmpty()) {
             return null;
         }
@@ -100,7 +97,9 @@ public final class PublishedAddress {
                 new ServerAddress(
                         running.file().listenAddress(), Integer.toString(running.file().port()));
         try {
-            Matcher option = OPTION.matcher(PostgresText.read(data.file("postmaster.opts")).text());
+            Matcher option =
+                    OPTION.matcher(
+                            PostgresText.read(instance.data().file("postmaster.opts")).text());
             ServerAddress all =
                     option.find() ? new ServerAddress(option.group(1), first.port()) : first;
             return hosts(all).contains(first.host()) ? all : first;

@@ -10,6 +10,7 @@ import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PromotionRecord;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import java.io.IOException;
 import java.time.Instant;
@@ -30,16 +31,16 @@ public final class LocalLineage {
     private static final long FIRST_RECORD_BYTES = 8192;
 
     private final DataDirectory data;
-    private final Postmaster postmaster;
+    private final PgInstance instance;
     private volatile @Nullable Run run;
     private volatile @Nullable Run saved;
 
     /// The lineage within one run of the server. A rewind or a clone may change it between runs.
     private record Run(Instant start, Lineage lineage) {}
 
-    public LocalLineage(DataDirectory data, Postmaster postmaster) {
-        this.data = data;
-        this.postmaster = postmaster;
+    public LocalLineage(PgInstance instance) {
+        this.instance = instance;
+        data = instance.data();
     }
 
     /// Returns the lineage of the probed server or data; unknown if its history file is missing.
@@ -127,7 +128,7 @@ public final class LocalLineage {
         if (known == null || known.equals(saved) || known.lineage().timeline() == 1) {
             return;
         }
-        Postmaster.Running running = postmaster.find();
+        Postmaster.Running running = instance.postmaster().find();
         if (running == null || running.fault() != null) {
             return;
         }

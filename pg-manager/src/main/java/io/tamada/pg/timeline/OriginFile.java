@@ -8,7 +8,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
-import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.PgInstance;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +24,15 @@ public final class OriginFile {
     private static final String UNAUTHORIZED = "unauthorized ";
 
     private final DataDirectory data;
-    private final Postmaster postmaster;
+    private final PgInstance instance;
     private final AtomicReference<@Nullable TimelineOrigin> unsaved = new AtomicReference<>();
     private volatile @Nullable TimelineOrigin current;
     private final Job job;
     private boolean failing;
 
-    public OriginFile(Background background, DataDirectory data, Postmaster postmaster) {
-        this.data = data;
-        this.postmaster = postmaster;
+    public OriginFile(Background background, PgInstance instance) {
+        this.instance = instance;
+        data = instance.data();
         job = background.job("timeline-origin");
     }
 
@@ -72,7 +72,7 @@ public final class OriginFile {
             return;
         }
         try {
-            if (data.hasData() && postmaster.fault() == null) {
+            if (data.hasData() && instance.postmaster().fault() == null) {
                 DurableFiles.write(
                         SideFile.ORIGIN.of(data.root()),
                         (origin.authorized() ? AUTHORIZED : UNAUTHORIZED)

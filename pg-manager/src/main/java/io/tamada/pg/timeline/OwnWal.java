@@ -2,12 +2,10 @@ package io.tamada.pg.timeline;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalFiles;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerProcesses;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,24 +22,17 @@ public final class OwnWal {
     /// The end of the WAL when this recovery was first examined on this timeline.
     private record End(OsProcess startup, Timeline timeline, Lsn position) {}
 
-    private final DataDirectory data;
-    private final ControlFile control;
-    private final Postmaster postmaster;
-    private final ConfigFiles files;
+    private final PgInstance instance;
     private volatile @Nullable End known;
 
-    public OwnWal(
-            DataDirectory data, ControlFile control, Postmaster postmaster, ConfigFiles files) {
-        this.data = data;
-        this.control = control;
-        this.postmaster = postmaster;
-        this.files = files;
+    public OwnWal(PgInstance instance) {
+        this.instance = instance;
     }
 
     /// @param timeline the one that is being replayed
     /// @return false also if that is unknown
     public boolean isReplayed(Timeline timeline, Lsn replayed) throws InterruptedException {
-        OsProcess startup = ServerProcesses.listedStartup(postmaster);
+        OsProcess startup = ServerProcesses.listedStartup(instance.postmaster());
         if (startup == null) {
             return false;
         }
@@ -58,14 +49,14 @@ public final class OwnWal {
     }
 
     private @Nullable Lsn read(Timeline timeline, Lsn replayed) throws InterruptedException {
-        ControlFile.Read layout = control.recent(CONTROL_WAIT);
+        ControlFile.Read layout = instance.control().recent(CONTROL_WAIT);
         if (layout == null) {
             return null;
         }
         try {
             // A recovery that is kept on one timeline never reads a later one.
-            String target = files.writtenRecoverySetting("recovery_target_timeline");
-            WalFiles wal = new WalFiles(data, layout);
+            String target = instance.files().writtenRecoverySetting("recovery_target_timeline");
+            WalFiles wal = new WalFiles(instance.data(), layout);
             int last =
                     target.matches("\\d{1,9}")
                             ? Integer.parseInt(target)

@@ -6,13 +6,11 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.config.file.ConfigFiles;
-import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.server.ClosedStandby;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -49,13 +47,12 @@ public final class TargetTimeline {
     /// A standby with WAL of its own may be needed for an election, and asks again when it runs.
     private static final Duration RESTORE_BEFORE_START = Duration.ofSeconds(3);
 
-    private final DataDirectory data;
+    private final PgInstance instance;
     private final ConfigFiles files;
     private final ClosedStandby closed;
     private final HistorySource source;
     private final HistoryFiles histories;
     private final IncompleteRecord incomplete;
-    private final TimeSource time;
     private final Job restoring;
     private volatile NavigableSet<Integer> cluster = new TreeSet<>();
 
@@ -86,19 +83,16 @@ public final class TargetTimeline {
 
     public TargetTimeline(
             Background background,
-            DataDirectory data,
-            ControlFile control,
-            ConfigFiles files,
+            PgInstance instance,
             ClosedStandby closed,
             HistorySource source) {
-        this.data = data;
-        this.files = files;
+        this.instance = instance;
+        files = instance.files();
         this.closed = closed;
         this.source = source;
-        histories = new HistoryFiles(data);
-        incomplete = new IncompleteRecord(data, control);
-        time = background.time();
-        stalledAfter = Deadline.after(time, STALLED);
+        histories = new HistoryFiles(instance.data());
+        incomplete = new IncompleteRecord(instance.data(), instance.control());
+        stalledAfter = Deadline.after(instance.time(), STALLED);
         restoring = background.job("restore-history");
     }
 
@@ -126,7 +120,7 @@ public final class TargetTimeline {
         fetch(
                 recovery.parameters().getOrDefault("restore_command", ""),
                 own,
-                data.hasBackupLabel() ? RESTORE_TIMEOUT : RESTORE_BEFORE_START);
+                instance.data().hasBackupLabel() ? RESTORE_TIMEOUT : RESTORE_BEFORE_START);
         considered = histories.newest(own);
         Lsn fork =
                 own == control.latestTimeline().value() ? histories.forkOf(considered, own) : null;
@@ -232,7 +226,7 @@ public final class TargetTimeline {
                 seen instanceof LocalPostgres.Standby
                         || (seen instanceof LocalPostgres.Starting s && s.standby());
         if (!(seen instanceof LocalPostgres.Standby standby) || standby.isStreaming()) {
-            stalledAfter = Deadline.after(time, STALLED);
+            stalledAfter = Deadline.after(instance.time(), STALLED);
         }
         boolean streams = seen instanceof LocalPostgres.Standby standby && standby.isStreaming();
         Timeline own = seen.timeline();

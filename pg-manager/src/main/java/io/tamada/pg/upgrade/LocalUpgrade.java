@@ -107,11 +107,7 @@ public final class LocalUpgrade {
     }
 
     private Logins logins() {
-        ServerSettings now = settings();
-        DataDirectory data = new DataDirectory(root);
-        Binaries binaries = new Binaries(() -> now);
-        return new Logins(
-                () -> now, data, new Postmaster(data, binaries), binaries, new CommandRunner());
+        return Logins.of(settings());
     }
 
     private @Nullable WorkFile recorded() throws IOException {

@@ -7,14 +7,13 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.action.Actions;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
+import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.server.Checkpointer;
-import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.settings.Binaries;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
@@ -42,13 +41,11 @@ class WaitingCommitsTest extends ServerFixture {
         // A manager that has never looked releases nothing.
         one.restartAgent();
         Logins logins = Logins.of(one.serverSettings());
-        DataDirectory data = new DataDirectory(one.data());
+        PgInstance instance = PgInstance.of(one.serverSettings(), new CommandRunner());
         CompletableFuture<Duration> longPause = new CompletableFuture<>();
         try (Background background = new Background(TestServer.TIME);
                 KeptSession sql = new KeptSession(_ -> Sql.open(logins.local()))) {
-            Checkpointer checkpointer =
-                    new Checkpointer(
-                            data, new Postmaster(data, new Binaries(one::serverSettings)), sql);
+            Checkpointer checkpointer = new Checkpointer(instance, sql);
             WaitingCommits commits =
                     new WaitingCommits(
                             background,

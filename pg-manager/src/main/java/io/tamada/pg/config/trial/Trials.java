@@ -4,11 +4,11 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerConfig;
@@ -70,9 +70,7 @@ public final class Trials implements AutoCloseable {
         @Nullable ServerConfig get() throws InterruptedException;
     }
 
-    private final TimeSource time;
-    private final Supplier<ServerSettings> current;
-    private final Programs programs;
+    private final PgInstance instance;
     private final InForce inForce;
     private final Listener listener;
     private final Job worker;
@@ -88,16 +86,9 @@ public final class Trials implements AutoCloseable {
     private long answered;
     private boolean hasPassed;
 
-    public Trials(
-            Background background,
-            Supplier<ServerSettings> current,
-            Programs programs,
-            InForce inForce,
-            Listener listener) {
-        time = background.time();
+    public Trials(Background background, PgInstance instance, InForce inForce, Listener listener) {
+        this.instance = instance;
         worker = background.job("configuration-trial");
-        this.current = current;
-        this.programs = programs;
         this.inForce = inForce;
         this.listener = listener;
     }
@@ -110,8 +101,8 @@ public final class Trials implements AutoCloseable {
     ///
     /// @return true if their verdict is there; otherwise the listener is called when it is
     public boolean submit(ClusterSettings cluster) throws InterruptedException {
-        ServerSettings settings = current.get();
-        Question question = question(settings, programs.version(), cluster);
+        ServerSettings settings = instance.settings();
+        Question question = question(settings, instance.programs().version(), cluster);
         synchronized (this) {
             Request before = latest;
             latest = new Request(settings, cluster, question);
@@ -199,7 +190,8 @@ public final class Trials implements AutoCloseable {
     /// Returns what the user wants now, without any trial.
     public ServerConfig untried(ClusterSettings cluster, MemberRole role)
             throws InterruptedException {
-        return Candidate.of(current.get(), cluster, programs.version(), role).config();
+        return Candidate.of(instance.settings(), cluster, instance.programs().version(), role)
+                .config();
     }
 
     /// Returns a standby's settings without the commands that have failed their trial.
@@ -243,7 +235,7 @@ public final class Trials implements AutoCloseable {
 
     /// Whether a command begins with the name of a program that does not exist.
     public boolean lacksProgram(String command) throws InterruptedException {
-        return CommandTrial.lacksProgram(new DataDirectory(current.get().dataDir), command);
+        return CommandTrial.lacksProgram(new DataDirectory(instance.settings().dataDir), command);
     }
 
     /// Tries settings on the caller's thread, and installs nothing.
@@ -258,7 +250,8 @@ public final class Trials implements AutoCloseable {
         Map<MemberRole, Verdict> verdicts = judge(new Request(settings, cluster, question), good);
         if (verdicts.values().stream().allMatch(Verdict::isFinal)) {
             passedCheck =
-                    new PassedCheck(question, good, verdicts, Deadline.after(time, CHECK_HOLDS));
+                    new PassedCheck(
+                            question, good, verdicts, Deadline.after(instance.time(), CHECK_HOLDS));
         }
         return verdicts;
     }
@@ -336,7 +329,7 @@ public final class Trials implements AutoCloseable {
                         && accepted(before.verdicts()).equals(accepted(verdicts));
         Duration doubled = before != null && same ? before.delay().multipliedBy(2) : RETRY_MIN;
         Duration delay = doubled.compareTo(RETRY_MAX) < 0 ? doubled : RETRY_MAX;
-        answer = new Answer(question, verdicts, delay, Deadline.after(time, delay));
+        answer = new Answer(question, verdicts, delay, Deadline.after(instance.time(), delay));
         answered = request;
         hasPassed |=
                 verdicts.values().stream()
