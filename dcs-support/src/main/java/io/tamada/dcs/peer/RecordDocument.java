@@ -1,6 +1,5 @@
 package io.tamada.dcs.peer;
 
-import io.tamada.dcs.internal.JsonBinding;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SyncState;
@@ -8,9 +7,10 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.model.internal.KeyVersions;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -21,99 +21,116 @@ public final class RecordDocument {
     /// The field that has the record, and the query parameter that requests it in a status.
     public static final String FIELD = "record";
 
+    /// The members that are known only by name. Release 0.7.0 needs an address for each of
+    /// `members`.
     private static final String WITHOUT_ADDRESS = "members_without_address";
-
-    /// @param membersWithoutAddress the members that are known only by name. Release 0.7.0 needs an
-    ///   address for each of `members`.
-    private record Fields(
-            Optional<SystemId> systemIdentifier,
-            Map<MemberName, Urls> members,
-            Optional<List<MemberName>> membersWithoutAddress,
-            Optional<MemberName> leader,
-            int timeline,
-            Lsn optime,
-            Optional<Lsn> acknowledgedLsn,
-            Optional<MemberName> syncLeader,
-            List<MemberName> syncStandbys,
-            int quorum,
-            String syncWrite,
-            List<String> replacedSyncWrites,
-            String configWrite,
-            List<String> replacedConfigWrites) {}
-
-    private record Urls(String apiUrl, Optional<String> connUrl) {}
 
     private RecordDocument() {}
 
     public static Map<String, @Nullable Object> of(ClusterRecord record) {
-        Map<MemberName, Urls> members = new TreeMap<>();
-        List<MemberName> names = new ArrayList<>();
+        Map<String, Object> members = new LinkedHashMap<>();
+        List<String> names = new ArrayList<>();
         record.members()
                 .forEach((name, address) -> {
                     if (address.apiUrl() == null) {
-                        names.add(name);
-                    } else {
-                        members.put(
-                                name,
-                                new Urls(address.apiUrl(), Optional.ofNullable(address.connUrl())));
+                        names.add(name.value());
+                        return;
                     }
+                    Map<String, @Nullable Object> urls = new LinkedHashMap<>();
+                    urls.put("api_url", address.apiUrl());
+                    urls.put("conn_url", address.connUrl());
+                    members.put(name.value(), urls);
                 });
-        Map<String, @Nullable Object> document =
-                JsonBinding.write(
-                        new Fields(
-                                Optional.ofNullable(record.systemId()),
-                                members,
-                                Optional.of(names),
-                                Optional.ofNullable(record.leader()),
-                                record.progress().timeline(),
-                                record.progress().optime(),
-                                Optional.ofNullable(record.progress().acknowledged()),
-                                Optional.ofNullable(record.sync().leader()),
-                                List.copyOf(record.sync().standbys()),
-                                record.sync().quorum(),
-                                record.syncWrites().current(),
-                                record.syncWrites().replaced(),
-                                record.configWrites().current(),
-                                record.configWrites().replaced()));
-        document.remove(WITHOUT_ADDRESS, List.of());
-        return document;
+        SystemId systemId = record.systemId();
+        Lsn acknowledged = record.progress().acknowledged();
+        Map<String, @Nullable Object> all = new LinkedHashMap<>();
+        all.put("system_identifier", systemId == null ? null : systemId.value());
+        all.put("members", members);
+        if (!names.isEmpty()) {
+            all.put(WITHOUT_ADDRESS, names);
+        }
+        all.put("leader", Objects.toString(record.leader(), null));
+        all.put("timeline", record.progress().timeline());
+        all.put("optime", record.progress().optime().value());
+        all.put("acknowledged_lsn", acknowledged == null ? null : acknowledged.value());
+        all.put("sync_leader", Objects.toString(record.sync().leader(), null));
+        all.put("sync_standbys", record.sync().standbys().stream().map(MemberName::value).toList());
+        all.put("quorum", record.sync().quorum());
+        all.put("sync_write", record.syncWrites().current());
+        all.put("replaced_sync_writes", record.syncWrites().replaced());
+        all.put("config_write", record.configWrites().current());
+        all.put("replaced_config_writes", record.configWrites().replaced());
+        return all;
     }
 
     /// Returns [ClusterRecord#NONE] for anything that is not a valid record. Unknown fields are
     /// ignored.
     public static ClusterRecord parse(@Nullable Object document) {
         try {
-            return record(JsonBinding.read(document, Fields.class));
-        } catch (IllegalArgumentException _) {
+            return document instanceof Map<?, ?> all ? record(all) : ClusterRecord.NONE;
+        } catch (IllegalArgumentException | ArithmeticException _) {
             return ClusterRecord.NONE;
         }
     }
 
-    private static ClusterRecord record(Fields in) {
-        if (in.systemIdentifier().isEmpty()) {
-            return ClusterRecord.NONE;
-        }
+    private static ClusterRecord record(Map<?, ?> all) {
         Map<MemberName, ClusterRecord.Address> members = new TreeMap<>();
-        in.membersWithoutAddress()
-                .orElse(List.of())
-                .forEach(name -> members.put(name, ClusterRecord.Address.UNKNOWN));
-        in.members()
-                .forEach((name, urls) ->
-                        members.put(
-                                name,
-                                new ClusterRecord.Address(
-                                        urls.apiUrl(), urls.connUrl().orElse(null))));
+        if (all.containsKey(WITHOUT_ADDRESS)) {
+            for (String name : texts(all.get(WITHOUT_ADDRESS))) {
+                members.put(MemberName.of(name), ClusterRecord.Address.UNKNOWN);
+            }
+        }
+        Map<?, ?> listed = as(Map.class, all.get("members"));
+        listed.forEach((name, value) -> {
+            Map<?, ?> urls = as(Map.class, value);
+            members.put(
+                    MemberName.of(as(String.class, name)),
+                    new ClusterRecord.Address(
+                            as(String.class, urls.get("api_url")),
+                            urls.get("conn_url") instanceof String url ? url : null));
+        });
         return new ClusterRecord(
-                in.systemIdentifier().get(),
+                new SystemId(as(String.class, all.get("system_identifier"))),
                 members,
-                in.leader().orElse(null),
+                name(all.get("leader")),
                 new ClusterRecord.Progress(
-                        in.timeline(), in.optime(), in.acknowledgedLsn().orElse(null)),
+                        integer(all.get("timeline")),
+                        Lsn.of(as(Number.class, all.get("optime")).longValue()),
+                        all.get("acknowledged_lsn") instanceof Number end
+                                ? Lsn.of(end.longValue())
+                                : null),
                 new SyncState(
-                        in.syncLeader().orElse(null),
-                        new TreeSet<>(in.syncStandbys()),
-                        in.quorum()),
-                new KeyVersions(in.syncWrite(), in.replacedSyncWrites()),
-                new KeyVersions(in.configWrite(), in.replacedConfigWrites()));
+                        name(all.get("sync_leader")),
+                        new TreeSet<>(
+                                texts(all.get("sync_standbys")).stream()
+                                        .map(MemberName::of)
+                                        .toList()),
+                        integer(all.get("quorum"))),
+                writes(all.get("sync_write"), all.get("replaced_sync_writes")),
+                writes(all.get("config_write"), all.get("replaced_config_writes")));
+    }
+
+    private static KeyVersions writes(@Nullable Object current, @Nullable Object replaced) {
+        return new KeyVersions(as(String.class, current), texts(replaced));
+    }
+
+    private static @Nullable MemberName name(@Nullable Object value) {
+        return value == null ? null : MemberName.of(as(String.class, value));
+    }
+
+    private static int integer(@Nullable Object value) {
+        return Math.toIntExact(as(Number.class, value).longValue());
+    }
+
+    private static List<String> texts(@Nullable Object value) {
+        List<?> items = as(List.class, value);
+        return items.stream().map(item -> as(String.class, item)).toList();
+    }
+
+    private static <T> T as(Class<T> type, @Nullable Object value) {
+        if (value == null || !type.isInstance(value)) {
+            throw new IllegalArgumentException("expected a " + type.getSimpleName());
+        }
+        return type.cast(value);
     }
 }

@@ -27,6 +27,17 @@ class RecordDocumentTest {
         assertThat(Json.compact(RecordDocument.of(record))).isEqualTo(RELEASED);
     }
 
+    @Test
+    void an_invalid_optional_field_does_not_invalidate_the_record() {
+        String invalid =
+                RELEASED.replace("50331900", "true").replace("\"conn_url\":null", "\"conn_url\":1");
+
+        ClusterRecord record = RecordDocument.parse(Json.parse(invalid));
+
+        assertThat(Json.compact(RecordDocument.of(record)))
+                .isEqualTo(RELEASED.replace("50331900", "null"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"system_identifier", "members", "timeline", "sync_standbys", "quorum"})
     void a_record_with_a_missing_or_invalid_field_is_ignored(String field) {
