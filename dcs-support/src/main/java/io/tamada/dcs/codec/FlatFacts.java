@@ -1,5 +1,6 @@
 package io.tamada.dcs.codec;
 
+import io.tamada.dcs.internal.JsonBinding;
 import io.tamada.ha.port.PostgresFacts;
 import java.lang.reflect.Method;
 import java.util.Comparator;
@@ -27,7 +28,7 @@ final class FlatFacts {
         return setter.getName().equals("storageFault") ? "storage" : setter.getName();
     }
 
-    static Map<String, @Nullable Object> write(PostgresFacts facts, RecordTree codec) {
+    static Map<String, @Nullable Object> write(PostgresFacts facts, JsonBinding codec) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         try {
             for (Method setter : SETTERS) {
@@ -45,7 +46,7 @@ final class FlatFacts {
     }
 
     /// A fact that the journal lacks keeps its default.
-    static PostgresFacts read(Map<?, ?> fields, RecordTree codec) {
+    static PostgresFacts read(Map<?, ?> fields, JsonBinding codec) {
         PostgresFacts.Builder facts = PostgresFacts.builder();
         try {
             for (Method setter : SETTERS) {

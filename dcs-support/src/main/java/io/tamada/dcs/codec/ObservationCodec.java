@@ -1,17 +1,24 @@
 package io.tamada.dcs.codec;
 
 import io.tamada.dcs.JsonException;
+import io.tamada.dcs.internal.JsonBinding;
 import io.tamada.ha.JournalEntry;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.dcs.LeaseGrant;
 import io.tamada.ha.journal.RecordedDecision;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.internal.ConfigSecrets;
+import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.port.PostgresFacts;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Converts HA decisions and their inputs to and from JSON trees, for journal dumps.
@@ -20,15 +27,24 @@ import org.jspecify.annotations.Nullable;
 /// the result, but earlier ones cannot.
 public final class ObservationCodec {
 
-    private final RecordTree tree;
+    private static final Pattern SECRET =
+            Pattern.compile("(?i).*(pass|secret|token|credential|private_key|dsn|conninfo).*");
+
+    private final JsonBinding tree;
 
     private ObservationCodec(Leases leases, Map<String, Object> defaults) {
-        this.tree = new RecordTree(defaults);
+        this.tree = JsonBinding.forJournal(defaults);
         tree.with(HeldLease.class, this::lease, map -> lease(map, leases))
                 .with(
                         PostgresFacts.class,
                         facts -> FlatFacts.write(facts, tree),
-                        map -> FlatFacts.read(map, tree));
+                        map -> FlatFacts.read(map, tree))
+                .with(MemberExtras.class, extras -> masked(extras.document()), MemberExtras::parse)
+                .with(ConfigDocument.class, config -> masked(config.root()), ConfigDocument::of)
+                .with(
+                        ClusterSettings.class,
+                        settings -> masked(settings.document().root()),
+                        map -> ClusterSettings.of(ConfigDocument.of(map)));
     }
 
     /// Recreates a lease from its recorded form.
@@ -98,6 +114,23 @@ public final class ObservationCodec {
             return seen;
         }
         throw new JsonException("JSON: an observation was expected");
+    }
+
+    private static Object masked(Object tree) {
+        return switch (tree) {
+            case Map<?, ?> map -> {
+                Map<String, @Nullable Object> result = new LinkedHashMap<>();
+                map.forEach((key, value) -> {
+                    boolean secret = SECRET.matcher(key.toString()).matches();
+                    result.put(
+                            key.toString(), value == null ? null : secret ? "***" : masked(value));
+                });
+                yield result;
+            }
+            case List<?> items -> items.stream().map(ObservationCodec::masked).toList();
+            case String text -> ConfigSecrets.masked(text);
+            default -> tree;
+        };
     }
 
     private Map<String, @Nullable Object> lease(HeldLease lease) {

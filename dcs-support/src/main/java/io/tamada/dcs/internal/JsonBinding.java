@@ -1,250 +1,309 @@
 package io.tamada.dcs.internal;
 
-import com.google.gson.FieldNamingPolicy;
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
-import com.google.gson.ToNumberPolicy;
-import com.google.gson.TypeAdapter;
-import com.google.gson.TypeAdapterFactory;
-import com.google.gson.reflect.TypeToken;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonWriter;
-import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.model.SystemId;
-import java.io.IOException;
+import java.lang.reflect.Array;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Binds Tamada's own JSON documents to records.
+/// Converts records to and from the trees of [io.tamada.dcs.Json], in one of two formats.
 ///
-/// A component `leaseTtlMs` is the field `lease_ttl_ms`. An enum constant is its name in lower
-/// case, an [Instant] is ISO 8601, an [Lsn] is a number, and a [MemberName] or [SystemId] a string.
+/// In a document of the REST API, the component `leaseTtl` is the field `lease_ttl`, also if it is
+/// null. An enum constant is in lower case, and an [Lsn] or a [MemberName] is its value. Documents
+/// are only written here, because their readers skip an invalid field and this class does not.
 ///
-/// Reading ignores unknown fields and converts no types. A field may be missing or null only if its
-/// component is an `Optional`, so a field that is added to a released document must be one.
-///
-/// The first use loads about 400 classes, so `tamadactl list` does not bind.
+/// In the journal's observations, names are as in Java and null components are left out. Where the
+/// declared type is sealed, the field `@` names the record. Only permitted subtypes are ever
+/// instantiated.
 public final class JsonBinding {
 
-    private static final Gson GSON =
-            new GsonBuilder()
-                    .setFieldNamingPolicy(FieldNamingPolicy.LOWER_CASE_WITH_UNDERSCORES)
-                    .setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE)
-                    .registerTypeAdapterFactory(new Values())
-                    .enableComplexMapKeySerialization()
-                    .serializeNulls()
-                    .disableJdkUnsafe()
-                    .create();
+    private static final String KIND = "@";
+    private static final Pattern CAPITAL = Pattern.compile("[A-Z]");
+    private static final JsonBinding DOCUMENTS = new JsonBinding(false, Map.of());
 
-    private JsonBinding() {}
+    private final Map<Class<?>, Function<Object, Object>> writers = new LinkedHashMap<>();
+    private final Map<Class<?>, Function<Map<String, @Nullable Object>, Object>> readers =
+            new LinkedHashMap<>();
 
-    /// Returns the fields of a record as a tree for [Json], in the order of its components.
+    private final boolean journal;
+    private final Map<String, Object> defaults;
+
+    private JsonBinding(boolean journal, Map<String, Object> defaults) {
+        this.journal = journal;
+        this.defaults = defaults;
+    }
+
+    /// Returns a binding in the journal's format.
+    ///
+    /// @param defaults the values of missing components, by the names of the record and the
+    ///   component
+    public static JsonBinding forJournal(Map<String, Object> defaults) {
+        return new JsonBinding(true, defaults);
+    }
+
+    /// Registers the writer and reader for a type that has its own JSON form.
+    public <T> JsonBinding with(
+            Class<T> type,
+            Function<T, Object> writer,
+            Function<Map<String, @Nullable Object>, T> reader) {
+        writers.put(type, value -> writer.apply(type.cast(value)));
+        readers.put(type, reader::apply);
+        return this;
+    }
+
+    // ---- write
+
+    /// Returns a record as a document of the REST API, with its fields in the order of the
+    /// components. The record must be public, or its module open.
     public static Map<String, @Nullable Object> write(Record value) {
-        return plain(GSON.toJsonTree(value).getAsJsonObject());
+        return DOCUMENTS.entry(value, value.getClass());
     }
 
-    /// Like [#write], without the record's own fields that are null.
-    public static Map<String, @Nullable Object> writeWithoutNulls(Record value) {
-        Map<String, @Nullable Object> fields = write(value);
-        fields.values().removeIf(Objects::isNull);
-        return fields;
+    public @Nullable Object write(@Nullable Object value, Type declared) {
+        Function<Object, Object> writer = value == null ? null : writers.get(value.getClass());
+        if (value != null && writer != null) {
+            return writer.apply(value);
+        }
+        return switch (value) {
+            case null -> null;
+            case String _, Boolean _, Integer _, Long _, Double _ -> value;
+            case Duration duration -> duration.toString();
+            case Instant instant -> journal ? instant.toString() : Timestamps.iso(instant);
+            case Enum<?> constant -> name(constant);
+            case Lsn lsn when !journal -> lsn.value();
+            case MemberName name when !journal -> name.value();
+            case Collection<?> items -> list(items, argument(declared, 0));
+            case Map<?, ?> map -> object(map, argument(declared, 1));
+            case Record entry -> entry(entry, declared);
+            default ->
+                    throw new IllegalArgumentException(
+                            "cannot serialize " + value.getClass().getName());
+        };
     }
 
-    /// Reads a record from a JSON text.
-    ///
-    /// @throws JsonException if the text is not JSON, or as [#read] does
-    public static <T extends Record> T parse(String text, Class<T> type) {
-        return read(Json.parse(text), type);
+    private List<@Nullable Object> list(Collection<?> items, Type declared) {
+        List<@Nullable Object> result = new ArrayList<>();
+        items.forEach(item -> result.add(write(item, declared)));
+        return result;
     }
 
-    /// Reads a record from a tree of [Json].
-    ///
-    /// @throws JsonException if a field is missing or invalid
-    public static <T extends Record> T read(@Nullable Object tree, Class<T> type) {
-        JsonElement element = GSON.toJsonTree(tree);
-        check(element, type, "$");
+    private Map<String, @Nullable Object> object(Map<?, ?> map, Type declared) {
+        Map<String, @Nullable Object> result = new LinkedHashMap<>();
+        map.forEach((key, value) -> result.put(name(key), write(value, declared)));
+        return result;
+    }
+
+    private String name(Object key) {
+        if (key instanceof Enum<?> constant) {
+            return journal ? constant.name() : constant.name().toLowerCase(Locale.ROOT);
+        }
+        return key.toString();
+    }
+
+    private Map<String, @Nullable Object> entry(Record value, Type declared) {
+        Map<String, @Nullable Object> result = new LinkedHashMap<>();
+        if (journal && raw(declared) != value.getClass()) {
+            result.put(KIND, value.getClass().getSimpleName());
+        }
+        for (RecordComponent component : value.getClass().getRecordComponents()) {
+            Object part = write(part(value, component), typeOf(component, declared));
+            if (!journal) {
+                String words = CAPITAL.matcher(component.getName()).replaceAll("_$0");
+                result.put(words.toLowerCase(Locale.ROOT), part);
+            } else if (part != null) {
+                result.put(component.getName(), part);
+            }
+        }
+        return result;
+    }
+
+    private static @Nullable Object part(Record value, RecordComponent component) {
         try {
-            return GSON.fromJson(element, type);
-        } catch (RuntimeException _) {
-            // Gson's message would quote the values, which may be secret.
-            throw new JsonException("JSON: a value of " + type.getSimpleName() + " is not valid");
+            component.getAccessor().trySetAccessible();
+            return component.getAccessor().invoke(value);
+        } catch (IllegalAccessException | InvocationTargetException e) {
+            throw new IllegalArgumentException("cannot read " + component, e);
         }
     }
 
-    /// Refuses what Gson would accept: a missing field, a null, and a value of another type. Gives
-    /// a missing `Optional` the value null, because Gson calls no adapter for a missing field.
-    private static void check(JsonElement value, Type type, String path) {
-        Class<?> raw = TypeToken.get(type).getRawType();
-        if (raw == Optional.class) {
-            if (!value.isJsonNull()) {
-                check(value, argument(type, 0), path);
+    // ---- read
+
+    /// @throws JsonException if the tree does not match this type
+    public @Nullable Object read(@Nullable Object tree, Type declared) {
+        Class<?> type = raw(declared);
+        if (tree == null) {
+            return null;
+        }
+        try {
+            var reader = readers.get(type);
+            if (reader != null) {
+                return reader.apply(plain(tree));
             }
-        } else if (raw == boolean.class || raw == Boolean.class) {
-            expect(value instanceof JsonPrimitive flag && flag.isBoolean(), path, "a boolean");
-        } else if (raw == int.class || raw == Integer.class) {
-            expect(isInteger(value) && value.getAsLong() == value.getAsInt(), path, "an integer");
-        } else if (raw == long.class || raw == Long.class || raw == Lsn.class) {
-            expect(isInteger(value), path, "an integer");
-        } else if (raw == double.class || raw == Double.class) {
-            expect(value instanceof JsonPrimitive number && number.isNumber(), path, "a number");
-        } else if (Collection.class.isAssignableFrom(raw)) {
-            expect(value.isJsonArray(), path, "a list");
-            value.getAsJsonArray().forEach(item -> check(item, argument(type, 0), path + "[]"));
-        } else if (Map.class.isAssignableFrom(raw)) {
-            expect(value.isJsonObject(), path, "an object");
-            for (JsonElement item : value.getAsJsonObject().asMap().values()) {
-                check(item, argument(type, 1), path + ".*");
+            if (type == Duration.class) {
+                return Duration.parse((String) tree);
             }
-        } else if (raw.isRecord() && raw != MemberName.class && raw != SystemId.class) {
-            expect(value.isJsonObject(), path, "an object");
-            for (RecordComponent component : raw.getRecordComponents()) {
-                String name = fieldName(component);
-                JsonElement field =
-                        value.getAsJsonObject()
-                                .asMap()
-                                .computeIfAbsent(name, _ -> JsonNull.INSTANCE);
-                check(field, component.getGenericType(), path + "." + name);
+            if (type == Instant.class) {
+                return Instant.parse((String) tree);
             }
-        } else if (raw != Object.class) {
-            expect(value instanceof JsonPrimitive text && text.isString(), path, "a string");
+            if (type.isEnum()) {
+                return constant(type, (String) tree);
+            }
+            if (type == int.class || type == Integer.class) {
+                return ((Number) tree).intValue();
+            }
+            if (Collection.class.isAssignableFrom(type)) {
+                return items(tree, declared, type);
+            }
+            if (Map.class.isAssignableFrom(type)) {
+                return map(tree, declared);
+            }
+            return tree instanceof Map<?, ?> map && type != Object.class
+                    ? made(map, declared)
+                    : tree;
+        } catch (RuntimeException e) {
+            throw e instanceof JsonException known
+                    ? known
+                    : new JsonException("JSON: invalid " + type.getSimpleName() + ": " + e, e);
         }
     }
 
-    private static boolean isInteger(JsonElement value) {
-        return value instanceof JsonPrimitive number
-                && number.isNumber()
-                && (number.getAsNumber() instanceof Long
-                        || number.getAsNumber() instanceof Integer);
+    private Object items(Object tree, Type declared, Class<?> type) {
+        Collection<@Nullable Object> items =
+                SortedSet.class.isAssignableFrom(type)
+                        ? new TreeSet<>()
+                        : Set.class.isAssignableFrom(type)
+                                ? new LinkedHashSet<>()
+                                : new ArrayList<>();
+        ((List<?>) tree).forEach(item -> items.add(read(item, argument(declared, 0))));
+        return items;
     }
 
-    private static void expect(boolean fits, String path, String expected) {
-        if (!fits) {
-            throw new JsonException("JSON: " + expected + " was expected at " + path);
+    private Object map(Object tree, Type declared) {
+        Map<@Nullable Object, @Nullable Object> result = new LinkedHashMap<>();
+        ((Map<?, ?>) tree)
+                .forEach((key, value) ->
+                        result.put(
+                                key((String) key, raw(argument(declared, 0))),
+                                read(value, argument(declared, 1))));
+        return result;
+    }
+
+    private Object key(String text, Class<?> type) {
+        if (type.isEnum()) {
+            return constant(type, text);
+        }
+        return type.isRecord() ? construct(type, Map.of("value", text), type) : text;
+    }
+
+    private Object made(Map<?, ?> tree, Type as) {
+        Class<?> declared = raw(as);
+        Object kind = tree.get(KIND);
+        Class<?> type = kind == null ? declared : permitted(declared, (String) kind);
+        if (type == null) {
+            throw new JsonException(
+                    "JSON: " + kind + " is not a subtype of " + declared.getSimpleName());
+        }
+        return construct(type, tree, as);
+    }
+
+    private static @Nullable Class<?> permitted(Class<?> declared, String kind) {
+        if (!declared.isSealed()) {
+            return declared.getSimpleName().equals(kind) ? declared : null;
+        }
+        for (Class<?> candidate : declared.getPermittedSubclasses()) {
+            Class<?> found = permitted(candidate, kind);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    private Object construct(Class<?> type, Map<?, ?> tree, Type as) {
+        RecordComponent[] components = type.getRecordComponents();
+        if (components == null) {
+            throw new JsonException("JSON: " + type.getSimpleName() + " cannot be instantiated");
+        }
+        Class<?>[] types = new Class<?>[components.length];
+        @Nullable Object[] values = new Object[components.length];
+        for (int i = 0; i < components.length; i++) {
+            types[i] = components[i].getType();
+            values[i] = read(tree.get(components[i].getName()), typeOf(components[i], as));
+            if (values[i] == null) {
+                values[i] = defaults.get(type.getSimpleName() + "." + components[i].getName());
+            }
+            if (values[i] == null && types[i].isPrimitive()) {
+                // A component that was added after the value was written.
+                values[i] = Array.get(Array.newInstance(types[i], 1), 0);
+            }
+        }
+        try {
+            return type.getConstructor(types).newInstance(values);
+        } catch (ReflectiveOperationException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new JsonException("JSON: invalid " + type.getSimpleName() + ": " + cause, e);
         }
     }
 
-    private static String fieldName(RecordComponent component) {
-        return component.getName().replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT);
+    private static Object constant(Class<?> type, String name) {
+        for (Object constant : type.getEnumConstants()) {
+            if (((Enum<?>) constant).name().equals(name)) {
+                return constant;
+            }
+        }
+        throw new JsonException("JSON: " + type.getSimpleName() + " has no constant " + name);
+    }
+
+    private static Map<String, @Nullable Object> plain(Object tree) {
+        Map<String, @Nullable Object> result = new LinkedHashMap<>();
+        ((Map<?, ?>) tree).forEach((key, value) -> result.put((String) key, value));
+        return result;
+    }
+
+    /// Returns the type of a component. For a generic record, the type variable is resolved from
+    /// the declared type.
+    private static Type typeOf(RecordComponent component, Type declared) {
+        Type type = component.getGenericType();
+        TypeVariable<?>[] variables = raw(declared).getTypeParameters();
+        for (int i = 0; i < variables.length; i++) {
+            if (variables[i].equals(type)) {
+                return argument(declared, i);
+            }
+        }
+        return type;
+    }
+
+    private static Class<?> raw(Type type) {
+        return type instanceof ParameterizedType p
+                ? (Class<?>) p.getRawType()
+                : type instanceof Class<?> c ? c : Object.class;
     }
 
     private static Type argument(Type type, int index) {
-        return ((ParameterizedType) type).getActualTypeArguments()[index];
-    }
-
-    /// Converts an object from Gson's tree to that of [Json].
-    private static Map<String, @Nullable Object> plain(JsonObject object) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        object.asMap().forEach((name, value) -> fields.put(name, plain(value)));
-        return fields;
-    }
-
-    private static @Nullable Object plain(JsonElement element) {
-        return switch (element) {
-            case JsonObject object -> plain(object);
-            case JsonArray array -> array.asList().stream().map(JsonBinding::plain).toList();
-            case JsonPrimitive flag when flag.isBoolean() -> flag.getAsBoolean();
-            case JsonPrimitive number when number.isNumber() -> number.getAsNumber();
-            case JsonPrimitive text -> text.getAsString();
-            default -> null;
-        };
-    }
-
-    /// Returns an adapter that gives a type the JSON form of another.
-    private static <T, S> TypeAdapter<T> as(
-            TypeAdapter<S> form, Function<T, @Nullable S> write, Function<S, T> read) {
-        return new TypeAdapter<>() {
-            @Override
-            public void write(JsonWriter out, @Nullable T value) throws IOException {
-                form.write(out, value == null ? null : write.apply(value));
-            }
-
-            @Override
-            public T read(JsonReader in) throws IOException {
-                return read.apply(form.read(in));
-            }
-        };
-    }
-
-    /// The types that are written as a single value.
-    private static final class Values implements TypeAdapterFactory {
-
-        @Override
-        @SuppressWarnings("unchecked") // Each branch has tested the type.
-        public <T> @Nullable TypeAdapter<T> create(Gson gson, TypeToken<T> token) {
-            Class<?> type = token.getRawType();
-            if (type == Optional.class) {
-                Type content =
-                        token.getType() instanceof Class
-                                ? Object.class
-                                : argument(token.getType(), 0);
-                return (TypeAdapter<T>) optional(gson.getAdapter(TypeToken.get(content)));
-            }
-            if (type == Lsn.class) {
-                return (TypeAdapter<T>) as(gson.getAdapter(Long.class), Lsn::value, Lsn::of);
-            }
-            if (type == MemberName.class) {
-                return (TypeAdapter<T>) text(gson, MemberName::value, MemberName::of);
-            }
-            if (type == SystemId.class) {
-                return (TypeAdapter<T>) text(gson, SystemId::value, SystemId::new);
-            }
-            if (type == Instant.class) {
-                return (TypeAdapter<T>) Values.<Instant>text(gson, Timestamps::iso, Instant::parse);
-            }
-            if (Enum.class.isAssignableFrom(type)) {
-                return (TypeAdapter<T>)
-                        Values.<Object>text(gson, Values::word, word -> constant(type, word));
-            }
-            return null;
-        }
-
-        private static <T> TypeAdapter<T> text(
-                Gson gson, Function<T, @Nullable String> write, Function<String, T> read) {
-            return as(gson.getAdapter(String.class), write, read);
-        }
-
-        private static <T> TypeAdapter<Optional<T>> optional(TypeAdapter<T> content) {
-            return new TypeAdapter<>() {
-                @Override
-                public void write(JsonWriter out, Optional<T> value) throws IOException {
-                    content.nullSafe().write(out, value.orElse(null));
-                }
-
-                @Override
-                public Optional<T> read(JsonReader in) throws IOException {
-                    return Optional.ofNullable(content.nullSafe().read(in));
-                }
-            };
-        }
-
-        private static String word(Object constant) {
-            return ((Enum<?>) constant).name().toLowerCase(Locale.ROOT);
-        }
-
-        private static Object constant(Class<?> type, String word) {
-            return Stream.of(type.getEnumConstants())
-                    .filter(constant -> word(constant).equals(word))
-                    .findFirst()
-                    .orElseThrow();
-        }
+        return type instanceof ParameterizedType p
+                        && p.getActualTypeArguments().length > index
+                        && !(p.getActualTypeArguments()[index] instanceof WildcardType)
+                ? p.getActualTypeArguments()[index]
+                : Object.class;
     }
 }

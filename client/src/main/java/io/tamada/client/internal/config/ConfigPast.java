@@ -10,7 +10,7 @@ import io.tamada.client.internal.Refusal;
 import io.tamada.client.internal.RestReply;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.internal.JsonBinding;
+import io.tamada.dcs.internal.Timestamps;
 import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -158,15 +159,17 @@ public record ConfigPast(ClusterAccess access) {
     private Recollection recollection(MemberStatus member) {
         RestReply reply = askHistory(member);
         List<?> entries = json(reply) instanceof List<?> list ? list : List.of();
-        try {
-            List<ConfigRevision> revisions =
-                    entries.stream()
-                            .map(one -> JsonBinding.read(one, ConfigRevision.class))
-                            .toList();
-            return new Recollection(member, reply, revisions);
-        } catch (JsonException _) {
-            return new Recollection(member, reply, List.of());
-        }
+        return new Recollection(
+                member, reply, entries.stream().flatMap(one -> revision(one).stream()).toList());
+    }
+
+    /// Returns nothing for an entry without a valid time.
+    private static Optional<ConfigRevision> revision(@Nullable Object entry) {
+        Map<?, ?> fields = entry instanceof Map<?, ?> map ? map : Map.of();
+        List<?> lines = fields.get("changes") instanceof List<?> list ? list : List.of();
+        List<String> changes = lines.stream().map(String::valueOf).toList();
+        return Timestamps.parse(String.valueOf(fields.get("time")))
+                .map(time -> new ConfigRevision(time, changes));
     }
 
     /// Returns null unless the member has responded with success and JSON.
