@@ -7,10 +7,8 @@ import io.tamada.ha.journal.RecordedDecision;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Formats the journal as JSON, oldest entry first. Has no side effects.
@@ -62,7 +60,8 @@ public final class JournalJson {
     }
 
     /// @param most the maximum number of entries; the newest are returned
-    public static List<Map<String, Object>> of(List<JournalEntry> entries, Span wanted, int most) {
+    public static List<Map<String, @Nullable Object>> of(
+            List<JournalEntry> entries, Span wanted, int most) {
         return newest(entries.stream().filter(wanted::includes).toList(), most).stream()
                 .map(JournalJson::entry)
                 .toList();
@@ -73,7 +72,7 @@ public final class JournalJson {
     }
 
     /// Like [#of], but includes the input of each decision.
-    public static List<Map<String, Object>> recorded(
+    public static List<Map<String, @Nullable Object>> recorded(
             List<RecordedDecision> decisions, Span wanted, int most) {
         return newest(decisions.stream().filter(d -> wanted.includes(d.entry())).toList(), most)
                 .stream()
@@ -81,25 +80,16 @@ public final class JournalJson {
                 .toList();
     }
 
-    private static Map<String, Object> recorded(RecordedDecision decision) {
-        Map<String, Object> result = entry(decision.entry());
+    private static Map<String, @Nullable Object> recorded(RecordedDecision decision) {
+        Map<String, @Nullable Object> result = entry(decision.entry());
         result.put("observation", CODEC.observation(decision.seen()));
         return result;
     }
 
-    private static Map<String, Object> entry(JournalEntry entry) {
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("sequence", entry.sequence());
+    /// Differs from a line of the journal file only in the format of the time.
+    private static Map<String, @Nullable Object> entry(JournalEntry entry) {
+        Map<String, @Nullable Object> result = CODEC.entry(entry);
         result.put("at", Timestamps.iso(entry.at()));
-        result.put("seen", entry.seen());
-        result.put("rule", entry.rule());
-        result.put("decision", entry.decision());
-        result.put("because", entry.because());
-        result.put("outcome", entry.outcome());
-        result.put("times", entry.times());
-        if (!entry.facts().isEmpty()) {
-            result.put("facts", new TreeMap<>(entry.facts()));
-        }
         return result;
     }
 }
