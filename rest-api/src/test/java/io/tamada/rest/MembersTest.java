@@ -161,6 +161,9 @@ class MembersTest {
         assertThat(samples).hasSize(360);
         assertThat(samples.getLast().toString())
                 .contains("leader=pg0", "2030-01-01T02:46:30", "pg1=5000");
+        assertThat(Json.compact(trend.document()))
+                .startsWith("{\"every_seconds\":10,\"samples\":[{\"at\":")
+                .contains("02:00:00+00:00\",\"leader\":\"pg0\",\"position\":0,\"members\":{");
     }
 
     @Test

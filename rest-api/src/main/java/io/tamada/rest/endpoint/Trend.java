@@ -1,6 +1,6 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.internal.Timestamps;
+import io.tamada.dcs.internal.JsonBinding;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
@@ -10,7 +10,6 @@ import io.tamada.ha.port.PlatformThreads;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -29,6 +28,8 @@ public final class Trend implements AutoCloseable {
     /// @param members the positions by member name; omits members that published none
     private record Sample(
             Instant at, @Nullable String leader, Lsn position, Map<String, Lsn> members) {}
+
+    private record Document(int everySeconds, Deque<Sample> samples) {}
 
     private final Deque<Sample> samples = new ArrayDeque<>();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -70,22 +71,8 @@ public final class Trend implements AutoCloseable {
     }
 
     /// Returns the positions in bytes, oldest sample first.
-    public synchronized Map<String, Object> document() {
-        Map<String, Object> doc = new LinkedHashMap<>();
-        doc.put("every_seconds", EVERY_SECONDS);
-        doc.put("samples", samples.stream().map(Trend::json).toList());
-        return doc;
-    }
-
-    private static Map<String, @Nullable Object> json(Sample sample) {
-        Map<String, Object> members = new LinkedHashMap<>();
-        sample.members().forEach((name, position) -> members.put(name, position.value()));
-        Map<String, @Nullable Object> result = new LinkedHashMap<>();
-        result.put("at", Timestamps.iso(sample.at()));
-        result.put("leader", sample.leader());
-        result.put("position", sample.position().value());
-        result.put("members", members);
-        return result;
+    public synchronized Map<String, @Nullable Object> document() {
+        return JsonBinding.write(new Document(EVERY_SECONDS, samples));
     }
 
     @Override
