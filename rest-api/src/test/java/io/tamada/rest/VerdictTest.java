@@ -115,6 +115,17 @@ class VerdictTest {
     }
 
     @Test
+    void aPlanHasTheFieldsThatTheConsoleReads() throws IOException {
+        node.documents.put("pg1/patroni", STANDBY.formatted(END));
+        assertThat(get("/plan?action=failover"))
+                .contains(
+                        "\"effects\": [{\"severity\": \"",
+                        "\"needs_confirmation\": ",
+                        "{\"name\": \"pg1\", \"allowed\": true, \"lag_bytes\": 0, \"loses_more\": false, \"summary\": ")
+                .doesNotContain("scheduled_at");
+    }
+
+    @Test
     void aScrapeDoesNotWaitForAnUnreachableMember() throws IOException {
         assertThat(get("/verdict")).contains("\"state\": \"healthy\"");
         CompletableFuture<Boolean> timedOut = new CompletableFuture<>();

@@ -3,8 +3,8 @@ package io.tamada.rest.endpoint;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.health.internal.HealthFacts;
+import io.tamada.dcs.internal.JsonBinding;
 import io.tamada.dcs.peer.ErrorCode;
-import io.tamada.dcs.plan.Candidate;
 import io.tamada.dcs.plan.Consequence;
 import io.tamada.dcs.plan.Consequence.Severity;
 import io.tamada.dcs.plan.internal.Candidates;
@@ -238,31 +238,16 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
                 "candidates",
                 candidates == null
                         ? List.of()
-                        : candidates.all().stream().map(PlanEndpoint::candidate).toList());
+                        : candidates.all().stream().map(JsonBinding::write).toList());
         out.put("needs_candidate", query.needsCandidate());
         out.put("can_schedule", leader != null && !facts.settings().paused());
         return out;
     }
 
-    private static Map<String, Object> effect(Consequence consequence) {
-        Map<String, Object> out = new LinkedHashMap<>();
-        out.put("severity", code(consequence.severity()));
-        out.put("code", consequence.code());
-        out.put("message", consequence.message());
-        out.put("needs_confirmation", consequence.needsConfirmation());
-        if (consequence.scheduledAt() != null) {
-            out.put("scheduled_at", consequence.scheduledAt().toString());
-        }
-        return out;
-    }
-
-    private static Map<String, @Nullable Object> candidate(Candidate candidate) {
-        Map<String, @Nullable Object> out = new LinkedHashMap<>();
-        out.put("name", candidate.name());
-        out.put("allowed", candidate.isAllowed());
-        out.put("lag_bytes", candidate.lagBytes());
-        out.put("loses_more", candidate.losesMore());
-        out.put("summary", candidate.summary());
+    private static Map<String, @Nullable Object> effect(Consequence consequence) {
+        Map<String, @Nullable Object> out = JsonBinding.write(consequence);
+        // Left out if null, and otherwise in Java's format.
+        out.compute("scheduled_at", (_, _) -> Objects.toString(consequence.scheduledAt(), null));
         return out;
     }
 
