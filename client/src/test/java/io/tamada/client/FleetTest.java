@@ -15,12 +15,16 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.testkit.internal.InMemoryStore;
 import io.tamada.testkit.internal.StoreNetwork;
 import io.tamada.testkit.internal.Waiter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The clients of one builder, and its list of clusters.
 class FleetTest {
@@ -130,6 +134,22 @@ class FleetTest {
             fleet.set("memory.password", "new".toCharArray());
             try (ClusterClient _ = connected(WORKER)) {
                 assertThat(connections).containsExactly("old", "new");
+            }
+        }
+    }
+
+    @Test
+    void aRenewedCertificateFileIsReadByTheClientsThatAreOpenedAfterwards(@TempDir Path directory)
+            throws IOException {
+        Path authority = Files.writeString(directory.resolve("ca.pem"), "old");
+        fleet.set("ctl.cacert", authority);
+        try (ClusterClient _ = connected(SHOP);
+                ClusterClient _ = connected(WORKER)) {
+            assertThat(connections).hasSize(1);
+
+            Files.writeString(authority, "new");
+            try (ClusterClient _ = connected(WORKER)) {
+                assertThat(connections).hasSize(2);
             }
         }
     }

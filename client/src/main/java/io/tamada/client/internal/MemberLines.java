@@ -2,7 +2,15 @@ package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
 import io.tamada.dcs.HttpLine;
+import io.tamada.ha.limits.Input;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The HTTP clients for the members' REST API. Each is created on first use.
@@ -10,6 +18,7 @@ public final class MemberLines implements AutoCloseable {
 
     private final RestAccess access;
     private final Duration connectTimeout;
+    private final List<Integer> certificates;
     private @Nullable HttpLine published;
     private @Nullable HttpLine local;
     private boolean closed;
@@ -18,6 +27,27 @@ public final class MemberLines implements AutoCloseable {
     MemberLines(RestAccess access, Duration connectTimeout) {
         this.access = access;
         this.connectTimeout = connectTimeout;
+        this.certificates =
+                Stream.of(access.cacert(), access.certfile(), access.keyfile())
+                        .map(MemberLines::checksum)
+                        .toList();
+    }
+
+    private static int checksum(@Nullable String file) {
+        try {
+            // A pipe can be read only once.
+            return file != null && Files.isRegularFile(Path.of(file))
+                    ? Arrays.hashCode(Input.bytes(Path.of(file)))
+                    : 0;
+        } catch (IOException | InvalidPathException _) {
+            // The first use of the file reports this.
+            return 0;
+        }
+    }
+
+    /// Whether the other has the same settings, and no certificate file was renewed in between.
+    boolean hasSameAccess(MemberLines other) {
+        return access.equals(other.access) && certificates.equals(other.certificates);
     }
 
     RestAccess access() {

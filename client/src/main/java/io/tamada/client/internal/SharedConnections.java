@@ -67,7 +67,7 @@ public final class SharedConnections {
                 users > 0
                         && provider.equals(wanted.provider)
                         && context.equals(wanted.context)
-                        && members.access().equals(wanted.members.access());
+                        && members.hasSameAccess(wanted.members);
         if (suits) {
             users++;
         }
