@@ -43,9 +43,10 @@ public final class NodeBuilder {
     /// also after a reload. A secret may be a `char[]`, which is copied.
     ///
     /// @param path a [dotted path][ConfigDocument#with]; pass a map for other keys with a dot
+    /// @param value null leaves the setting unset, which is allowed only without a file
     /// @throws IllegalArgumentException if the value's type is not [converted][ConfigDocument#of]
-    public NodeBuilder set(String path, Object value) {
-        settings = settings.with(path, Objects.requireNonNull(value, path));
+    public NodeBuilder set(String path, @Nullable Object value) {
+        settings = settings.with(path, file == null ? value : Objects.requireNonNull(value, path));
         return this;
     }
 

@@ -165,4 +165,13 @@ class ReloadTest {
             ShelfProvider.STOCK.remove(practice.home.toString());
         }
     }
+
+    @Test
+    void nullLeavesASettingUnsetButCannotOverrideAFile() {
+        assertThatThrownBy(() -> TamadaNode.builder().set("name", "a").set("scope", null).start())
+                .isInstanceOf(NodeException.class)
+                .hasMessageContaining("scope");
+        assertThatThrownBy(() -> TamadaNode.fromConfig(Path.of("node.yml")).set("scope", null))
+                .isInstanceOf(NullPointerException.class);
+    }
 }

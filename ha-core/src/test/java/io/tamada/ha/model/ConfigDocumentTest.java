@@ -3,12 +3,17 @@ package io.tamada.ha.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -112,6 +117,31 @@ class ConfigDocumentTest {
         assertThat(given.at("postgresql.data_dir")).isEqualTo("/data");
         assertThat(given.at("ttl")).isEqualTo(20L);
         assertThat(given.at("postgresql.parameters.statement_timeout")).isEqualTo("1500ms");
+    }
+
+    @Test
+    void aValueWhoseTextIsItsMeaningBecomesThatText() {
+        enum Level {
+            REMOTE_APPLY;
+
+            @Override
+            public String toString() {
+                return "remote_apply";
+            }
+        }
+        List<Object> values =
+                List.of(
+                        Level.REMOTE_APPLY,
+                        StandardCharsets.UTF_8,
+                        Locale.US,
+                        MemberName.of("a"),
+                        CharBuffer.wrap("secret"),
+                        LocalDate.of(2026, 1, 2),
+                        new AtomicInteger(5));
+
+        assertThat(ConfigDocument.EMPTY.with("all", values).at("all"))
+                .isEqualTo(
+                        List.of("remote_apply", "UTF-8", "en_US", "a", "secret", "2026-01-02", 5L));
     }
 
     @Test

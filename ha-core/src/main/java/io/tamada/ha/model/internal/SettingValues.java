@@ -1,5 +1,7 @@
 package io.tamada.ha.model.internal;
 
+import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberName;
 import java.io.File;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
@@ -7,9 +9,13 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URL;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -17,9 +23,12 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +95,8 @@ public final class SettingValues {
             case String _, Boolean _, Long _, Double _, BigInteger _, BigDecimal _ -> value;
             case Map<?, ?> map -> convertMap(map);
             case Collection<?> items -> convertList(items);
-            case Integer _, Short _, Byte _ -> Long.valueOf(((Number) value).longValue());
+            case Integer _, Short _, Byte _, AtomicInteger _, AtomicLong _ ->
+                    Long.valueOf(((Number) value).longValue());
             case Float number -> Double.valueOf(number.toString());
             case char[] characters -> new String(characters);
             case Object[] _, int[] _, long[] _ ->
@@ -96,15 +106,23 @@ public final class SettingValues {
                                     .toList());
             case Duration duration -> duration(duration);
             case InetAddress address -> address.getHostAddress();
-            case Enum<?> constant -> constant.name();
             case Character _,
+                    Enum<?> _,
                     StringBuilder _,
+                    StringBuffer _,
+                    CharBuffer _,
+                    Charset _,
+                    Locale _,
+                    MemberName _,
+                    Lsn _,
                     Path _,
                     File _,
                     URI _,
                     URL _,
                     UUID _,
                     Instant _,
+                    LocalDate _,
+                    LocalDateTime _,
                     OffsetDateTime _,
                     ZoneId _ ->
                     value.toString();
