@@ -37,7 +37,7 @@ class SideFilesTest {
                                     "NodeWiring",
                                     "PostgresSettings"),
                     SideFile.RESTORED_DYNAMIC_COPY,
-                            Set.of("DynamicCache", "ServerCondition", "SlotRecordFile"),
+                            Set.of("ServerCondition", "SlotRecordFile"),
                     SideFile.UPGRADE_WORK, Set.of("Volume"),
                     SideFile.COPY_MARK, Set.of("BackupLabel"),
                     SideFile.IN_THE_WAY, Set.of("DataRemoval"),

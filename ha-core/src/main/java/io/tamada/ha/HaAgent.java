@@ -4,8 +4,11 @@ import io.tamada.ha.dcs.DistributedConfigStore;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.journal.RecordedDecision;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SystemId;
@@ -17,7 +20,9 @@ import io.tamada.ha.runtime.Engine;
 import io.tamada.ha.runtime.EngineContext;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -77,12 +82,30 @@ public final class HaAgent implements HaNode, AutoCloseable {
         RecordStorage records = context.records();
         Subscription _ =
                 listen(event -> {
+                    records.configChanged();
                     if (event instanceof HaEvent.StateChanged || event instanceof HaEvent.Decided) {
                         records.dataChanged();
                     }
                 });
         var _ = ended().thenRun(records::close);
         records.start(this::dataInPlace);
+        records.keepConfig(this::configToSave);
+    }
+
+    /// Returns the dynamic configuration with the effective timings; null until the member has data
+    /// and has read the DCS.
+    private @Nullable ConfigDocument configToSave() {
+        HaStatus status = status();
+        HaTimings timings = status.settings().timings();
+        Map<String, @Nullable Object> root =
+                new LinkedHashMap<>(status.settings().document().root());
+        if (status.view() == null || status.role() == MemberRole.UNINITIALIZED || root.isEmpty()) {
+            return null;
+        }
+        root.replace("ttl", timings.ttl().toSeconds());
+        root.replace("loop_wait", timings.loopWait().toSeconds());
+        root.replace("retry_timeout", timings.retryTimeout().toSeconds());
+        return ConfigDocument.of(root);
     }
 
     /// Returns null while a task may be replacing the data.

@@ -113,7 +113,8 @@ public final class HaAgentBuilder {
     }
 
     /// Sets the initial dynamic configuration. It is used to bootstrap a new cluster, and applies
-    /// until the DCS has been read.
+    /// until the DCS has been read. With `PostgresManager`, a member that has run before uses the
+    /// copy in its data directory instead.
     public HaAgentBuilder config(ConfigDocument value) {
         config = value;
         return this;
@@ -164,11 +165,14 @@ public final class HaAgentBuilder {
                         : () -> new WakeUpQueue(clock, Duration.ofSeconds(10));
         Mailbox renewals =
                 mailboxes != null ? mailboxes.get() : new WakeUpQueue(clock, Duration.ofSeconds(1));
+        RecordStorage storage =
+                records != null ? records : needed(postgres, "postgres").newRecordStorage();
+        ConfigDocument initial = storage.readConfig().orElse(config);
         LeaseKeeper keeper =
                 new LeaseKeeper(
                         dcs,
                         clock,
-                        ClusterSettings.of(config).timings().ttl(),
+                        ClusterSettings.of(initial).timings().ttl(),
                         watchdog::safetyMargin);
         List<Supplier<List<Finding>>> sources = List.copyOf(problems);
         EngineContext context =
@@ -187,8 +191,8 @@ public final class HaAgentBuilder {
                         boxes,
                         policy,
                         journal,
-                        config,
-                        records != null ? records : needed(postgres, "postgres").newRecordStorage(),
+                        initial,
+                        storage,
                         () -> sources.stream().flatMap(source -> source.get().stream()).toList());
         return new HaAgent(context, me, software);
     }

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /// Answers questions about the dynamic configuration with this member's settings and PostgreSQL.
 record ConfigRequests(
-        HaNode node, LiveSettings live, LocalServer server, DynamicCache cache, Fencing fencing)
+        HaNode node, LiveSettings live, LocalServer server, ConfigHistoryFile changes, Fencing fencing)
         implements ConfigService {
 
     private static final Duration VIEW_WAIT = Duration.ofSeconds(1);
@@ -76,12 +76,12 @@ record ConfigRequests(
 
     private ConfigHistory currentHistory() throws InterruptedException {
         var _ = node.clusterStatus(VIEW_WAIT);
-        return cache.history(node);
+        return changes.history(node);
     }
 
     @Override
     public Optional<ConfigDocument> previous(ConfigDocument current, int steps) {
-        return cache.history(node).previous(current, steps);
+        return changes.history(node).previous(current, steps);
     }
 
     /// Waits until the status shows the result of a reload, including that of its trial.

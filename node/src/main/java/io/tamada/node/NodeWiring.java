@@ -37,6 +37,7 @@ import io.tamada.node.upgrade.UpgradablePostgres;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.internal.SideFile;
+import io.tamada.pg.settings.DynamicCopy;
 import io.tamada.pg.upgrade.LocalUpgrade;
 import io.tamada.rest.MemberRelay;
 import io.tamada.rest.RestSettings;
@@ -99,13 +100,12 @@ final class NodeWiring {
         }
     }
 
-    private ConfigDocument initialDynamic(DynamicCache cache, PostgresSettings first)
-            throws InterruptedException {
+    private ConfigDocument initialDynamic(PostgresSettings first) throws InterruptedException {
         ConfigDocument forNewCluster = local.firstDynamic();
         if (first.hasUnfinishedBootstrap()) {
             return forNewCluster;
         }
-        ConfigDocument cached = cache.read().orElse(null);
+        ConfigDocument cached = DynamicCopy.read(first.dataDir()).orElse(null);
         if (cached != null) {
             return cached;
         }
@@ -130,8 +130,8 @@ final class NodeWiring {
                 .forEach(conflict -> LOG.log(System.Logger.Level.WARNING, conflict));
         LiveSettings live = new LiveSettings(local);
         PostgresSettings first = live.postgres(ClusterSettings.of(local.firstDynamic()));
-        DynamicCache cache = added(parts, new DynamicCache(first.dataDir()));
-        ConfigDocument dynamic = initialDynamic(cache, first);
+        ConfigHistoryFile history = added(parts, new ConfigHistoryFile(first.dataDir()));
+        ConfigDocument dynamic = initialDynamic(first);
         ClusterSettings settings = ClusterSettings.of(dynamic);
         settings.problems().forEach(problem -> LOG.log(System.Logger.Level.WARNING, problem));
         PostgresSettings postgresSettings = live.postgres(settings);
@@ -236,7 +236,7 @@ final class NodeWiring {
                         upgradable,
                         peers,
                         host,
-                        new ConfigRequests(agent, live, server, cache, fencing),
+                        new ConfigRequests(agent, live, server, history, fencing),
                         everywhere,
                         reloadAlarm,
                         rehearsed,
@@ -255,7 +255,7 @@ final class NodeWiring {
         if (poolers != null) {
             poolers.join(agent);
         }
-        cache.follow(agent);
+        history.follow(agent);
 
         running.start(duplicate, parts);
         PlatformThreads.start("tamada-tidy", upgradable::tidy);

@@ -4,6 +4,7 @@ import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.peer.RecordDocument;
 import io.tamada.ha.limits.Input;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.internal.ClusterRecord;
@@ -16,18 +17,21 @@ import io.tamada.pg.format.BackupLabel;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.ServerRecord;
+import io.tamada.pg.settings.DynamicCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the [StoredRecords] in the data directory, on a thread of its own.
+/// Keeps the [StoredRecords] in the data directory, on a thread of its own. A [DynamicCache] keeps
+/// the configuration that belongs to them.
 ///
 /// The file names its member. It is ignored under another scope or name, as after a clone or a
 /// rewind, and in a backup that a user has restored.
@@ -46,6 +50,7 @@ final class RecordFile implements RecordStorage {
     private final String scope;
     private final MemberName name;
     private final boolean unfinished;
+    private final DynamicCache dynamic;
     private final Semaphore wakeUps = new Semaphore(0);
     private volatile StoredRecords latest = StoredRecords.NONE;
     private volatile boolean closed;
@@ -59,6 +64,7 @@ final class RecordFile implements RecordStorage {
         this.scope = scope;
         this.name = name;
         this.unfinished = unfinished;
+        this.dynamic = new DynamicCache(dataDir);
     }
 
     @Override
@@ -117,6 +123,21 @@ final class RecordFile implements RecordStorage {
     }
 
     @Override
+    public Optional<ConfigDocument> readConfig() {
+        return unfinished ? Optional.empty() : DynamicCopy.read(dataDir);
+    }
+
+    @Override
+    public void keepConfig(Supplier<@Nullable ConfigDocument> config) {
+        dynamic.start(config);
+    }
+
+    @Override
+    public void configChanged() {
+        dynamic.wakeUp();
+    }
+
+    @Override
     public void dataChanged() {
         wakeUps.release();
     }
@@ -156,6 +177,7 @@ final class RecordFile implements RecordStorage {
 
     @Override
     public void close() {
+        dynamic.close();
         closed = true;
         wakeUps.release();
     }

@@ -53,7 +53,7 @@ public enum SideFile {
     CONFIGURATION_HISTORY(
             INSIDE,
             "tamada.config.history",
-            "DynamicCache",
+            "ConfigHistoryFile",
             new Fates(COPIED, COPIED, COPIED, KEPT),
             "The latest changes of the dynamic configuration, with their secrets masked."),
     LINEAGE(

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.HaAgentBuilder;
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.PendingRestart;
@@ -15,14 +17,19 @@ import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.IdlePostgres;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// An agent that a program has assembled takes what it reports from its PostgreSQL control.
 class OwnPostgresControlTest {
 
     private final List<StoredRecords> kept = new CopyOnWriteArrayList<>();
+    private volatile Optional<ConfigDocument> saved = Optional.empty();
+    private volatile Supplier<@Nullable ConfigDocument> toSave = () -> null;
     private final HaAgentBuilder builder =
             LoneAgent.builder(
                     MemberSettings.of(
@@ -49,6 +56,24 @@ class OwnPostgresControlTest {
 
             assertThat(agent.isServerOutdated()).contains(true);
         }
+    }
+
+    @Test
+    void anEmptyDcsGetsTheSavedConfigurationAndNotThatOfTheProgram() {
+        ConfigDocument edited = ConfigDocument.of(Map.of("synchronous_mode", true));
+        saved = Optional.of(edited);
+        try (HaAgent agent = builder.postgres(new Complete()).build()) {
+            agent.start();
+            Eventually.await("a configuration in the DCS", () -> storedConfig(agent) != null);
+
+            assertThat(storedConfig(agent)).isEqualTo(edited);
+            Eventually.await("a configuration to save", () -> edited.equals(toSave.get()));
+        }
+    }
+
+    private static @Nullable ConfigDocument storedConfig(HaAgent agent) {
+        ClusterView view = agent.status().view();
+        return view == null || view.config() == null ? null : view.config().value();
     }
 
     private final class Complete extends RelayedPostgres {
@@ -78,6 +103,16 @@ class OwnPostgresControlTest {
                 @Override
                 public void keep(StoredRecords records) {
                     kept.add(records);
+                }
+
+                @Override
+                public Optional<ConfigDocument> readConfig() {
+                    return saved;
+                }
+
+                @Override
+                public void keepConfig(Supplier<@Nullable ConfigDocument> config) {
+                    toSave = config;
                 }
             };
         }

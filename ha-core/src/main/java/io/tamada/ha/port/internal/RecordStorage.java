@@ -1,11 +1,13 @@
 package io.tamada.ha.port.internal;
 
+import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.internal.StoredRecords;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a member's [StoredRecords] with its data.
+/// Keeps a member's [StoredRecords], and its copy of the dynamic configuration, with its data.
 public interface RecordStorage extends AutoCloseable {
 
     /// Keeps nothing, so the records end with the agent.
@@ -36,6 +38,19 @@ public interface RecordStorage extends AutoCloseable {
 
     /// Reports that a task may have replaced the data, or held back a write. Returns immediately.
     default void dataChanged() {}
+
+    /// Returns the dynamic configuration that the member last had; empty if none was saved.
+    default Optional<ConfigDocument> readConfig() {
+        return Optional.empty();
+    }
+
+    /// Starts saving the dynamic configuration in the background.
+    ///
+    /// @param config returns null while there is nothing to save
+    default void keepConfig(Supplier<@Nullable ConfigDocument> config) {}
+
+    /// Reports that the configuration may have changed. Returns immediately.
+    default void configChanged() {}
 
     @Override
     default void close() {}

@@ -1,14 +1,17 @@
-package io.tamada.node;
+package io.tamada.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.pg.PostgresSettings;
+import io.tamada.ha.model.MemberName;
+import io.tamada.pg.settings.DynamicCopy;
+import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,9 +25,20 @@ class DynamicCacheTest {
                 directory.resolve(PostgresSettings.DYNAMIC_COPY),
                 "{\"ttl\": 20, \"custom\": {\"a\": [1]}}");
 
-        try (DynamicCache cache = new DynamicCache(directory)) {
-            assertThat(cache.read())
-                    .hasValueSatisfying(kept -> assertThat(kept.at("ttl")).isEqualTo(20L));
+        assertThat(DynamicCopy.read(directory))
+                .hasValueSatisfying(kept -> assertThat(kept.at("ttl")).isEqualTo(20L));
+    }
+
+    @Test
+    void theNextAgentGetsTheSavedConfigurationUnlessTheBootstrapIsUnfinished() throws IOException {
+        Files.writeString(directory.resolve("PG_VERSION"), "17");
+        ConfigDocument edited = ConfigDocument.of(Map.of("synchronous_mode", true));
+        try (RecordFile storage = new RecordFile(directory, "demo", MemberName.of("a"), false)) {
+            storage.keepConfig(() -> edited);
+            Eventually.await("the copy", () -> storage.readConfig().equals(Optional.of(edited)));
+        }
+        try (RecordFile storage = new RecordFile(directory, "demo", MemberName.of("a"), true)) {
+            assertThat(storage.readConfig()).isEmpty();
         }
     }
 
@@ -32,13 +46,9 @@ class DynamicCacheTest {
     void nothingUsableIsNothing() throws IOException {
         for (String text : new String[] {"", "{", "[]", "{}", "\u0000"}) {
             Files.writeString(directory.resolve(PostgresSettings.DYNAMIC_COPY), text);
-            try (DynamicCache cache = new DynamicCache(directory)) {
-                assertThat(cache.read()).as(text).isEmpty();
-            }
+            assertThat(DynamicCopy.read(directory)).as(text).isEmpty();
         }
-        try (DynamicCache cache = new DynamicCache(directory.resolve("none"))) {
-            assertThat(cache.read()).isEmpty();
-        }
+        assertThat(DynamicCopy.read(directory.resolve("none"))).isEmpty();
     }
 
     @Test
