@@ -33,12 +33,12 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// The clients of one builder share their threads and connections until the last one is closed.
-/// Several threads may open clients and list clusters, while none changes the builder.
+/// Several threads may open clients and list clusters at once. Do not change the builder meanwhile.
 public final class ClientBuilder {
 
     private static final int CLUSTERS_AT_ONCE = 16;
 
-    /// Gets the backends and the values of [#set].
+    /// Reads the configuration, given the backends and the values of [#set].
     private final BiFunction<DcsProviders, ConfigDocument, ConfigDocument> configuration;
 
     private ConfigDocument overrides = ConfigDocument.EMPTY;
@@ -178,8 +178,8 @@ public final class ClientBuilder {
         }
     }
 
-    /// Like [#clusterIds()], with the members and the health of each cluster. It asks all members.
-    /// The [#timeout] applies to the list, and to each request about a cluster.
+    /// Like [#clusterIds()], but also returns the members and the health of each cluster, for which
+    /// it contacts every member. The [#timeout] applies to each step, and not to the whole call.
     public List<ClusterSummary> clusters() {
         ClientSettings settings = settings();
         SharedConnections connections = connections(settings);
@@ -243,7 +243,7 @@ public final class ClientBuilder {
         return providers;
     }
 
-    /// Returns those of the open clients if they have the same settings. The caller releases them.
+    /// Reuses the open clients' connections if the settings are the same. The caller releases them.
     private synchronized SharedConnections connections(ClientSettings settings) {
         SharedConnections wanted = new SharedConnections(settings, backends(), time);
         if (shared == null || !shared.tryShare(wanted)) {

@@ -86,8 +86,8 @@ public final class TamadaNode implements AutoCloseable {
     /// Waits until PostgreSQL runs and accepts connections, as the primary or as a standby. A new
     /// standby is cloned first.
     ///
-    /// @throws NodeException if the time passes or the node terminates first; the message has its
-    ///   state and its alarm. After a timeout the node keeps running
+    /// @throws NodeException if the node terminates, or the limit is reached. A timeout does not
+    ///   stop the node
     public NodeStatus awaitRunning(Duration limit) throws NodeException, InterruptedException {
         Deadline by = Deadline.after(running.agent().time(), limit);
         while (true) {

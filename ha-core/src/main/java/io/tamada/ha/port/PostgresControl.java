@@ -142,8 +142,8 @@ public interface PostgresControl extends AutoCloseable {
         return Optional.empty();
     }
 
-    /// Says where the members are, so that access rules that would lock out their replication are
-    /// kept out. The agent calls it once, before it starts.
+    /// Gives the control the members' addresses, so that it can reject `pg_hba` rules that would
+    /// block their replication. The agent calls it once, before it starts.
     ///
     /// @param connUrls returns the connection URLs that the members publish
     default void useMembers(Supplier<List<String>> connUrls) {}
