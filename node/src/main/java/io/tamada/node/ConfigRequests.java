@@ -18,7 +18,11 @@ import java.util.Optional;
 
 /// Answers questions about the dynamic configuration with this member's settings and PostgreSQL.
 record ConfigRequests(
-        HaNode node, LiveSettings live, LocalServer server, ConfigHistoryFile changes, Fencing fencing)
+        HaNode node,
+        LiveSettings live,
+        LocalServer server,
+        ConfigHistoryFile changes,
+        Fencing fencing)
         implements ConfigService {
 
     private static final Duration VIEW_WAIT = Duration.ofSeconds(1);
