@@ -28,9 +28,11 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.health.Probes;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.ServerRecord;
 import io.tamada.pg.rewind.StoppedWal;
 import io.tamada.pg.server.RunningPostmaster;
+import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -69,6 +71,7 @@ public final class PostgresManager implements PostgresControl {
     private final EffectiveSettings settings;
     private final Wiring parts;
     private final Job flushes;
+    private final Job fileMaintenance;
 
     /// Null before the first look.
     private volatile Probes.@Nullable Look last;
@@ -101,7 +104,8 @@ public final class PostgresManager implements PostgresControl {
         this.settings = settings;
         this.time = time;
         parts = new Wiring(settings, time);
-        flushes = parts.background.job("copy-mark");
+        flushes = parts.background.job(JobKind.COPY_MARK);
+        fileMaintenance = parts.background.job(JobKind.FILE_MAINTENANCE);
     }
 
     /// Sets the last known dynamic configuration. Call this before the engine starts, so that a
@@ -228,21 +232,30 @@ public final class PostgresManager implements PostgresControl {
         parts.lastUpstream.readOnce();
         parts.dataProbe.look(seen, parts.probes.history(seen));
         parts.replication.observe(look.asked(), bootstrapping);
-        parts.archive.observe(look.asked(), seen, parts.dataProbe.facts().history());
         last = look;
         return seen;
     }
 
-    /// All that the manager begins without an order or a task.
+    /// All that the manager begins without an order or a task. Only fencing runs on the calling
+    /// thread; the rest are jobs, which `JobKind` lists with their intervals.
     @Override
     public boolean maintain(LocalPostgres seen) {
         Probes.Look look = last;
         if (look == null) {
             return false;
         }
-        if (look.orphans()) {
-            return parts.fencing.fenceOrphans();
+        boolean fenced = fenceOrphans();
+
+        parts.dataProbe.maintain();
+        parts.probes.maintain();
+        parts.archive.startChecks(look.asked(), look.seen(), parts.dataProbe.facts().history());
+        if (!fileMaintenance.isRunning()) {
+            fileMaintenance.repeat(this::maintainFiles);
         }
+        if (look.orphans()) {
+            return fenced;
+        }
+
         if (look.asked().running() != null) {
             parts.starts.seenReady();
         }
@@ -250,6 +263,29 @@ public final class PostgresManager implements PostgresControl {
         parts.archive.maintain(look.seen(), parts.configuration::releaseWal);
         parts.divergedWal.update(parts.dataProbe.facts().lineage());
         return false;
+    }
+
+    /// Kills the children of a dead postmaster, if the last [#look] has found any.
+    ///
+    /// For the engine alone.
+    ///
+    /// @return true if it has, so that the look is outdated
+    /// @hidden
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
+    public boolean fenceOrphans() {
+        Probes.Look look = last;
+        return look != null && look.orphans() && parts.fencing.fenceOrphans();
+    }
+
+    /// @return the pause before the next run
+    private Duration maintainFiles() throws InterruptedException {
+        if (!parts.dataProbe.isDetached()) {
+            ServerLog.bound(ServerLog.file(settings.get(), parts.data));
+            parts.lineage.save();
+            parts.hostFaults.checkPrograms(parts.runner);
+            parts.configuration.recheck();
+        }
+        return JobKind.FILE_MAINTENANCE.interval();
     }
 
     /// Returns [io.tamada.ha.model.DataFacts#location] as it is now. Unlike [#facts], it needs no
@@ -429,6 +465,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public void close() {
+        fileMaintenance.interrupt();
         parts.close();
     }
 }

@@ -62,7 +62,6 @@ import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.PublishedAddress;
 import io.tamada.pg.server.ServerEvents;
-import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRun;
 import io.tamada.pg.server.TaskProblems;
@@ -141,7 +140,7 @@ final class Wiring {
     // What only the components share.
     private final TimeSource time;
     private final EffectiveSettings settings;
-    private final CommandRunner runner = new CommandRunner();
+    final CommandRunner runner = new CommandRunner();
     private final KeptSession session = new KeptSession(this::openSession);
     private final FileState fileState = new FileState();
     private final Fences fences = new Fences();
@@ -154,7 +153,7 @@ final class Wiring {
     private final Checkpointer checkpointer;
     private final ClosedStandby closed;
     private final OwnWal ownWal;
-    private final LocalLineage lineage;
+    final LocalLineage lineage;
     private final RewindSource rewindSource;
     private final StorageProbe storage;
 
@@ -270,15 +269,13 @@ final class Wiring {
                         role,
                         fileState);
         tasks = tasks(start);
-        // Last, because its thread uses the other components.
         storage =
                 new StorageProbe(
                         background,
                         creation,
                         data,
                         postmaster::checkedFault,
-                        changes::notifyListeners,
-                        this::maintainFiles);
+                        changes::notifyListeners);
         dataProbe =
                 new DataProbe(time, settings, store, postmaster, ordered, origin, lineage, storage);
     }
@@ -492,14 +489,6 @@ final class Wiring {
     private Connection openSession(Sql.Replication kind) throws SQLException {
         Sql.Target local = logins.local().replicating(kind);
         return creation.isBootstrapping() ? logins.openRestored(local) : Sql.open(local);
-    }
-
-    /// Periodic file maintenance. Runs on the thread of the storage probe.
-    private void maintainFiles() throws InterruptedException {
-        ServerLog.bound(ServerLog.file(settings.get(), data));
-        lineage.save();
-        hostFaults.checkPrograms(runner);
-        configuration.recheck();
     }
 
     private void runCallback(Callbacks.Event event, MemberRole role) {

@@ -19,6 +19,7 @@ import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.OrderedSettings;
@@ -78,7 +79,7 @@ public final class Archive implements AutoCloseable {
             ServerRole role,
             Actions actions) {
         time = background.time();
-        marking = background.job("unmarked-segments");
+        marking = background.job(JobKind.UNMARKED_SEGMENTS);
         this.control = control;
         this.ordered = ordered;
         commands = new ArchiveCommands(settings, data, files, programs, runner, null);
@@ -109,7 +110,8 @@ public final class Archive implements AutoCloseable {
     ///
     /// @param asked what the server itself has answered
     /// @param seen the same, with what its files add
-    public void observe(LocalPostgres asked, LocalPostgres seen, @Nullable TimelineHistory own) {
+    public void startChecks(
+            LocalPostgres asked, LocalPostgres seen, @Nullable TimelineHistory own) {
         supply.update(asked);
         history.update(seen);
         check.update(seen, own, ordered.cluster());

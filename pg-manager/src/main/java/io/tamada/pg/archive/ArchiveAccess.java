@@ -9,6 +9,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
 import java.io.File;
@@ -31,7 +32,7 @@ public final class ArchiveAccess implements AutoCloseable {
     /// One failure is not reported, because the archive may be busy.
     private static final Duration CONFIRMATION = Duration.ofSeconds(2);
 
-    private static final Duration RETRY = Duration.ofMinutes(1);
+    private static final Duration RETRY = JobKind.ARCHIVE_ACCESS.interval();
 
     private record Subject(String command, Instant started) {}
 
@@ -45,7 +46,7 @@ public final class ArchiveAccess implements AutoCloseable {
     private @Nullable Finding finding;
 
     public ArchiveAccess(TimeSource time) {
-        job = new Background(time).job("archive-access");
+        job = new Background(time).job(JobKind.ARCHIVE_ACCESS);
     }
 
     /// Starts an attempt if one is due. Returns immediately.

@@ -11,6 +11,7 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.timeline.HistoryFiles;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class ArchiveCheck {
 
     private static final Duration SOON = Duration.ofSeconds(10);
-    private static final Duration INTERVAL = Duration.ofMinutes(1);
+    private static final Duration INTERVAL = JobKind.ARCHIVE_CHECK.interval();
 
     /// A switch whose files have expired stays undecided, so it is checked less and less often.
     private static final Duration BACKOFF_MAX = Duration.ofMinutes(15);
@@ -61,7 +62,7 @@ final class ArchiveCheck {
         this.data = data;
         this.commands = commands;
         time = background.time();
-        job = background.job("archive-check");
+        job = background.job(JobKind.ARCHIVE_CHECK);
     }
 
     /// Starts a round if one is due. Returns immediately.

@@ -12,6 +12,7 @@ import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.ServerRole;
@@ -69,9 +70,9 @@ final class ArchiveRequests {
         this.ordered = ordered;
         this.role = role;
         time = background.time();
-        job = background.job("archive-requests");
-        updating = background.job("restore-script");
-        probing = background.job("upstream-alive");
+        job = background.job(JobKind.ARCHIVE_REQUESTS);
+        updating = background.job(JobKind.RESTORE_SCRIPT);
+        probing = background.job(JobKind.UPSTREAM_ALIVE);
     }
 
     void update(LocalPostgres seen) {
@@ -158,7 +159,7 @@ final class ArchiveRequests {
             return false;
         }
         probing.poll(
-                RequestLimit.FIRST,
+                JobKind.UPSTREAM_ALIVE.interval(),
                 () -> {
                     try {
                         logins.open(logins.replication(upstream)).close();

@@ -11,6 +11,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ArchiveSupply {
 
     private static final Duration STILL = Duration.ofSeconds(15);
-    private static final Duration INTERVAL = Duration.ofMinutes(1);
+    private static final Duration INTERVAL = JobKind.ARCHIVE_SUPPLY.interval();
 
     private final DataDirectory data;
     private final ArchiveCommands commands;
@@ -37,7 +38,7 @@ final class ArchiveSupply {
     ArchiveSupply(Background background, DataDirectory data, ArchiveCommands commands) {
         this.data = data;
         this.commands = commands;
-        job = background.job("archive-supply");
+        job = background.job(JobKind.ARCHIVE_SUPPLY);
     }
 
     /// Returns immediately.

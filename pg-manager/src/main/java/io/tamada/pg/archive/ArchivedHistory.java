@@ -13,6 +13,7 @@ import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ import java.util.List;
 /// numbers are taken.
 final class ArchivedHistory {
 
-    private static final Duration INTERVAL = Duration.ofMinutes(1);
+    private static final Duration INTERVAL = JobKind.ARCHIVE_TIMELINES.interval();
 
     private final DataDirectory data;
     private final ControlFile control;
@@ -38,11 +39,12 @@ final class ArchivedHistory {
     /// The standby's; 0 if it is unknown.
     private volatile int own;
 
-    /// The highest timeline that the archive is known to have; 0 if none is later than the
-    /// standby's.
-    private volatile int taken;
+    private volatile Result last = new Result(0, Duration.ZERO);
 
-    private volatile Duration latency = Duration.ZERO;
+    /// @param taken the highest timeline that the archive is known to have; 0 if none is later than
+    ///   the standby's
+    /// @param latency how long the archive took for its last answer; zero if it gave none
+    private record Result(int taken, Duration latency) {}
 
     ArchivedHistory(
             Background background,
@@ -54,7 +56,7 @@ final class ArchivedHistory {
         this.commands = commands;
         local = new HistoryFiles(data);
         time = background.time();
-        job = background.job("archive-timelines");
+        job = background.job(JobKind.ARCHIVE_TIMELINES);
     }
 
     /// Returns immediately.
@@ -80,26 +82,27 @@ final class ArchivedHistory {
             CommandResult answer =
                     ArchiveCommands.tryRestore(
                             data, command, HistoryFiles.name(next), ArchivePlan.LONG);
-            latency =
-                    answer.isInconclusive()
-                            ? Duration.ZERO
-                            : Duration.ofNanos(time.nanos() - asked);
+            Duration latency = Duration.ofNanos(time.nanos() - asked);
+            int taken = last.taken();
             if (!answer.succeeded()) {
-                taken = answer.isInconclusive() ? taken : Math.min(taken, next - 1);
+                last =
+                        answer.isInconclusive()
+                                ? new Result(taken, Duration.ZERO)
+                                : new Result(Math.min(taken, next - 1), latency);
                 return;
             }
-            taken = Math.max(taken, next);
+            last = new Result(Math.max(taken, next), latency);
         }
     }
 
     /// Returns how long the archive took for its last answer; zero if it gave none.
     Duration latency() {
-        return latency;
+        return last.latency();
     }
 
     /// Makes the next promotion pass over the numbers that the archive is known to have.
     void passOverTaken() throws IOException {
-        for (int number = own + 1; own > 0 && number <= taken; number++) {
+        for (int number = own + 1; own > 0 && number <= last.taken(); number++) {
             if (!local.exists(number)) {
                 local.writePlaceholder(number);
             }

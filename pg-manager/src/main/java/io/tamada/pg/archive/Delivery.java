@@ -23,6 +23,7 @@ import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.StartRecord;
@@ -47,7 +48,7 @@ final class Delivery implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Delivery.class.getName());
 
-    private static final Duration RETRY = Duration.ofSeconds(3);
+    private static final Duration RETRY = JobKind.ARCHIVE_DELIVERY.interval();
 
     /// How long a backlog is normal once the member has rejoined, and how long it may delay a
     /// rewind.
@@ -106,7 +107,7 @@ final class Delivery implements AutoCloseable {
         this.ordered = ordered;
         time = background.time();
         unmarked = new UnmarkedSegments(settings, data, control, commands);
-        job = background.job("archive-delivery");
+        job = background.job(JobKind.ARCHIVE_DELIVERY);
     }
 
     List<Finding> problems() {

@@ -7,6 +7,7 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.Activity;
 import io.tamada.pg.server.Changes;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionCheck {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
-    private static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
+    private static final Duration INTERVAL_MAX = JobKind.CONNECTION_CHECK.interval();
 
     private final TimeSource time;
     private final Job job;
@@ -49,6 +50,7 @@ public final class ConnectionCheck {
 
     private boolean reloaded;
     private long attemptNanos;
+    private long intervalNanos;
     private @Nullable Failure finding;
 
     /// The server's state at the last failed attempt; null after a success.
@@ -75,7 +77,7 @@ public final class ConnectionCheck {
         this.sql = sql;
         this.changes = changes;
         time = background.time();
-        job = background.job("connection-check");
+        job = background.job(JobKind.CONNECTION_CHECK);
     }
 
     /// Null while the last attempt succeeded.
@@ -102,9 +104,9 @@ public final class ConnectionCheck {
         reloaded = true;
     }
 
-    /// Starts an attempt if one is due: five times per `primary_start_timeout`, and more often when
-    /// a failure is suspected.
-    synchronized void check(OsProcess server, ClusterSettings cluster, boolean suspected) {
+    /// Takes note of a probe. An attempt is due five times per `primary_start_timeout`, and more
+    /// often when a failure is suspected.
+    synchronized void update(OsProcess server, ClusterSettings cluster, boolean suspected) {
         long now = time.nanos();
         if (!server.equals(checked)) {
             forget();
@@ -115,12 +117,18 @@ public final class ConnectionCheck {
                 cluster.primaryStartTimeout().isZero()
                         ? cluster.timings().ttl()
                         : cluster.primaryStartTimeout();
-        long interval =
+        intervalNanos =
                 suspected || reloaded || lastFailure != null
                         ? RETRY_DELAY.toNanos()
                         : Math.clamp(
                                 limit.toNanos() / 5, RETRY_DELAY.toNanos(), INTERVAL_MAX.toNanos());
-        if (job.isDue() && now - attemptNanos >= interval) {
+    }
+
+    /// Starts an attempt if one is due. Returns immediately.
+    synchronized void maintain() {
+        OsProcess server = checked;
+        long now = time.nanos();
+        if (server != null && job.isDue() && now - attemptNanos >= intervalNanos) {
             reloaded = false;
             attemptNanos = now;
             job.poll(Duration.ZERO, () -> attempt(server, now));

@@ -74,6 +74,17 @@ public final class DataProbe {
                                 : 0);
     }
 
+    /// Starts the probe of the disks unless it is running.
+    public void maintain() {
+        storage.start();
+    }
+
+    /// Whether the data directory is no longer the server's. This reads the disk, so the HA loop
+    /// must not call it.
+    public boolean isDetached() {
+        return !store.isFilling() && postmaster.checkedFault() != null;
+    }
+
     public DataFacts facts() {
         return facts;
     }

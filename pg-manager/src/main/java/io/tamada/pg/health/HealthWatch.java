@@ -81,6 +81,10 @@ public final class HealthWatch {
         connections.reloaded();
     }
 
+    void maintain() {
+        connections.maintain();
+    }
+
     void taskEnds() {
         task = null;
     }
@@ -104,7 +108,7 @@ public final class HealthWatch {
             return null;
         }
         if (server.fault() == null) {
-            connections.check(
+            connections.update(
                     server.process(), ordered.cluster(), unresponsive || sql.usesWalSender());
         } else {
             connections.forget();

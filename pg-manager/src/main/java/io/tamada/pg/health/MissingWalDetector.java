@@ -12,6 +12,7 @@ import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.OpenWal;
@@ -38,7 +39,7 @@ public final class MissingWalDetector {
 
     private static final Duration STALL = Duration.ofSeconds(5);
 
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
+    private static final Duration RETRY_DELAY = JobKind.WAL_SUPPLY.interval();
     private static final Duration ANSWER = Duration.ofSeconds(3);
 
     private final TimeSource time;
@@ -51,6 +52,9 @@ public final class MissingWalDetector {
     private final LocalWal localWal;
     private final Changes changes;
     private @Nullable Wait wait;
+
+    /// The wait about which the source should be asked, according to the last probe.
+    private @Nullable Wait toExamine;
 
     private @Nullable Result finding;
     private @Nullable String error;
@@ -98,7 +102,7 @@ public final class MissingWalDetector {
         this.localWal = localWal;
         this.changes = changes;
         time = background.time();
-        job = background.job("wal-supply");
+        job = background.job(JobKind.WAL_SUPPLY);
     }
 
     /// Returns the missing WAL; null if none is known to be missing.
@@ -165,6 +169,17 @@ public final class MissingWalDetector {
                 error = Objects.requireNonNullElse(error, "restore_command is still running");
             }
         } else if (due != null && startup.isSleeping()) {
+            synchronized (this) {
+                toExamine = due;
+            }
+        }
+    }
+
+    /// Asks the source if the last probe calls for it. Returns immediately.
+    synchronized void maintain() {
+        Wait due = toExamine;
+        toExamine = null;
+        if (due != null && due.equals(wait)) {
             job.poll(RETRY_DELAY, () -> answered(due, examine(due.source())));
         }
     }

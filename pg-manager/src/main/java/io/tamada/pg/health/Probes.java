@@ -44,12 +44,17 @@ public final class Probes {
     private final ParameterPause parameterPause;
     private final ReplayTime replay = new ReplayTime();
 
-    private volatile boolean isPrimary;
-    private volatile boolean refusesQueries;
-    private volatile boolean walGap;
-    private volatile boolean delaysReplay;
-    private volatile @Nullable Lsn redo;
-    private volatile @Nullable WalShortage walShortage;
+    private volatile Result last = new Result(false, false, false, false, false, null, null);
+
+    /// What the last look has found besides the state of the server.
+    private record Result(
+            boolean isPrimary,
+            boolean passwordRejected,
+            boolean refusesQueries,
+            boolean walGap,
+            boolean delaysReplay,
+            @Nullable Lsn redo,
+            @Nullable WalShortage walShortage) {}
 
     public Probes(
             TimeSource time,
@@ -82,15 +87,15 @@ public final class Probes {
     }
 
     public Look look(Deadline by) throws InterruptedException {
-        LocalPostgres asked = state.look(by);
+        ServerStateProbe.Result probed = state.look(by);
+        LocalPostgres asked = probed.seen();
+        ServerAnswers.Details details = answers.last();
         LocalPostgres.Standby byFiles =
                 asked instanceof LocalPostgres.Starting ? closed.look() : null;
-        refusesQueries = byFiles != null;
         LocalPostgres seen = target.checked(byFiles == null ? asked : byFiles);
-        isPrimary = seen instanceof LocalPostgres.Primary;
-        walGap = target.hasGap(seen);
+        boolean walGap = target.hasGap(seen);
         boolean paused = asked instanceof LocalPostgres.Standby standby && standby.replayPaused();
-        delaysReplay = answers.delaysReplay() && !(paused && parameterPause.isInEffect(by));
+        boolean delaysReplay = details.delaysReplay() && !(paused && parameterPause.isInEffect(by));
         if (answers.takeReload()) {
             health.reloaded();
             checks.reloaded();
@@ -98,17 +103,34 @@ public final class Probes {
         health.update(seen);
         standbys.update(seen, ordered.cluster());
         checks.update(asked);
-        redo = asked.running() == null ? null : answers.redo();
-        walShortage = WalSpace.shortage(data, sql, asked, redo);
-        replay.update(asked, answers.hasRecoveryConflict() || checks.delaysReplay(), time.nanos());
-        return new Look(asked, seen, state.sawOrphans());
+        Lsn redo = asked.running() == null ? null : details.redo();
+        last =
+                new Result(
+                        seen instanceof LocalPostgres.Primary,
+                        probed.passwordRejected(),
+                        byFiles != null,
+                        walGap,
+                        delaysReplay,
+                        redo,
+                        WalSpace.shortage(data, sql, asked, redo));
+        replay.update(asked, details.recoveryConflict() || checks.delaysReplay(), time.nanos());
+        return new Look(asked, seen, probed.orphans());
+    }
+
+    /// Starts the background checks that the last look calls for. Returns immediately.
+    public void maintain() {
+        walDetector.maintain();
+        health.maintain();
+        standbys.maintain();
+        checks.maintain();
     }
 
     /// See [io.tamada.ha.port.PostgresControl#recheck].
     public @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by)
             throws InterruptedException {
         LocalPostgres asked = positions.recheck(seen, by);
-        LocalPostgres.Standby byFiles = asked == null && refusesQueries ? closed.look() : null;
+        LocalPostgres.Standby byFiles =
+                asked == null && last.refusesQueries() ? closed.look() : null;
         return byFiles != null && Objects.equals(byFiles.timeline(), seen.timeline())
                 ? byFiles
                 : asked;
@@ -129,40 +151,45 @@ public final class Probes {
 
     /// Returns a builder with the facts about the server.
     public PostgresFacts.Builder facts() {
+        Result result = last;
+        ServerAnswers.Details details = answers.last();
         return PostgresFacts.builder()
                 .missingWal(walDetector.missing())
                 .health(health.health())
                 .commitsWait(standbys.commitsWait())
-                .asynchronousDefaults(answers.hasAsynchronousDefaults())
+                .asynchronousDefaults(details.asynchronousDefaults())
                 .slotsAhead(answers.slotsAhead())
-                .recoveryConflict(answers.hasRecoveryConflict())
-                .delaysReplay(delaysReplay)
-                .redo(redo)
-                .walGap(walGap)
-                .walShortage(walShortage)
-                .refusesQueries(refusesQueries);
+                .recoveryConflict(details.recoveryConflict())
+                .delaysReplay(result.delaysReplay())
+                .redo(result.redo())
+                .walGap(result.walGap())
+                .walShortage(result.walShortage())
+                .refusesQueries(result.refusesQueries());
     }
 
     public List<Finding> problems() {
         return Stream.of(
                         checks.findings(),
                         answers.problems(),
-                        refusesQueries ? List.of(ClosedStandbyProbe.PROBLEM) : List.<Finding>of())
+                        last.refusesQueries()
+                                ? List.of(ClosedStandbyProbe.PROBLEM)
+                                : List.<Finding>of())
                 .flatMap(List::stream)
                 .toList();
     }
 
     /// Whether the server rejected the user name or password of the last probe.
     public boolean wasPasswordRejected() {
-        return state.wasPasswordRejected();
+        return last.passwordRejected();
     }
 
     /// Returns what the periodic checks of the running server have seen.
     public MemberObservations observations() {
-        return checks.observations(isPrimary && !answers.hasAsynchronousDefaults()).toBuilder()
+        ServerAnswers.Details details = answers.last();
+        return checks.observations(last.isPrimary() && !details.asynchronousDefaults()).toBuilder()
                 .backlog(replay.backlog())
                 .slotsAhead(answers.slotsAhead())
-                .slotsMissing(answers.slotsMissing())
+                .slotsMissing(details.slotsMissing())
                 .build();
     }
 }

@@ -38,12 +38,24 @@ public final class ServerAnswers {
     private @Nullable KnownTimeline historyOf;
     private String loadedAt = "";
     private boolean reloaded;
-    private volatile boolean asynchronousDefaults;
-    private volatile boolean recoveryConflict;
-    private volatile boolean delaysReplay;
-    private volatile boolean bypassesGate;
-    private volatile Lsn redo = Lsn.ZERO;
-    private volatile List<String> slotsMissing = List.of();
+    private volatile Details last = new Details(false, false, false, false, Lsn.ZERO, List.of());
+
+    /// What an answer shows besides the state of the server.
+    ///
+    /// @param asynchronousDefaults whether there is a default under which commits may not wait for
+    ///   a standby
+    /// @param recoveryConflict whether replay waits for a query
+    /// @param delaysReplay whether there is a `recovery_min_apply_delay`
+    /// @param bypassesGate whether the standby runs without the [RestoreGate]
+    /// @param redo the redo point of the last checkpoint or restartpoint
+    /// @param slotsMissing the [Replication#missingCopies]
+    record Details(
+            boolean asynchronousDefaults,
+            boolean recoveryConflict,
+            boolean delaysReplay,
+            boolean bypassesGate,
+            Lsn redo,
+            List<String> slotsMissing) {}
 
     private final Supplier<ServerSettings> settings;
     private final DataDirectory data;
@@ -93,18 +105,19 @@ public final class ServerAnswers {
         }
         reloaded |= !loadedAt.isEmpty() && !loadedAt.equals(facts.loadedAt());
         loadedAt = facts.loadedAt();
-        asynchronousDefaults = facts.asynchronousDefaults();
         replication.answered(facts);
-        recoveryConflict = facts.recoveryConflict();
-        delaysReplay = facts.delaysReplay();
-        redo = facts.redo();
-        bypassesGate = facts.standby() && bypassesGate(restoreCommand(facts));
         checkpointer.sessionHas(facts.synchronousStandbyNames());
         LocalPostgres seen = facts.standby() ? standby(facts) : primary(facts);
-        slotsMissing =
-                seen instanceof LocalPostgres.Standby standby
-                        ? replication.missingCopies(standby)
-                        : List.of();
+        last =
+                new Details(
+                        facts.asynchronousDefaults(),
+                        facts.recoveryConflict(),
+                        facts.delaysReplay(),
+                        facts.standby() && bypassesGate(restoreCommand(facts)),
+                        facts.redo(),
+                        seen instanceof LocalPostgres.Standby standby
+                                ? replication.missingCopies(standby)
+                                : List.of());
         return seen;
     }
 
@@ -115,9 +128,9 @@ public final class ServerAnswers {
         return was;
     }
 
-    /// Whether the last probe found a default under which commits may not wait for a standby.
-    boolean hasAsynchronousDefaults() {
-        return asynchronousDefaults;
+    /// Returns the details of the last probe that was answered.
+    Details last() {
+        return last;
     }
 
     /// See [io.tamada.ha.port.PostgresFacts#slotsAhead].
@@ -125,30 +138,9 @@ public final class ServerAnswers {
         return replication.slotsAhead();
     }
 
-    /// Returns the [Replication#missingCopies] as of the last probe that was answered.
-    List<String> slotsMissing() {
-        return slotsMissing;
-    }
-
-    /// Whether the last probe that was answered found a `recovery_min_apply_delay`.
-    boolean delaysReplay() {
-        return delaysReplay;
-    }
-
-    /// Whether the last probe that was answered found replay waiting for a query.
-    boolean hasRecoveryConflict() {
-        return recoveryConflict;
-    }
-
-    /// Returns the redo point of the last checkpoint or restartpoint, as of the last probe that was
-    /// answered.
-    Lsn redo() {
-        return redo;
-    }
-
     /// Returns the problem of a standby that runs without the [RestoreGate].
     List<Finding> problems() {
-        return bypassesGate
+        return last.bypassesGate()
                 ? List.of(
                         AlarmCode.ARCHIVE_UNGUARDED.finding(
                                 "this standby runs restore_command directly, so a failover waits for the archive, and an unfinished segment from there can erase commits",

@@ -12,6 +12,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
@@ -36,8 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// schedule, and the doctor runs them [once][#once]. Thread-safe.
 public final class ServerChecks {
 
-    private static final Duration INTERVAL = Duration.ofSeconds(30);
-
     /// The delay after a change, which keeps the session free during a promotion. It is also the
     /// interval of a check whose finding may be transient.
     private static final Duration SOON = Duration.ofSeconds(2);
@@ -46,7 +45,7 @@ public final class ServerChecks {
     private static final Duration GRACE = Duration.ofSeconds(15);
 
     /// One failure is expected when the server stops or is busy during a check.
-    private static final Duration FAILURE_GRACE = INTERVAL.multipliedBy(3);
+    private static final Duration FAILURE_GRACE = JobKind.SERVER_CHECKS.interval().multipliedBy(3);
 
     /// Lists causes before their consequences.
     private static List<ServerCheck> list(Supplier<List<Path>> editedFiles) {
@@ -137,6 +136,10 @@ public final class ServerChecks {
 
     private @Nullable Instant started;
     private @Nullable Subject subject;
+
+    /// The server that answered the last probe; null if none did.
+    private LocalPostgres.@Nullable Server answered;
+
     private int reloads;
     private List<String> stalled = List.of();
 
@@ -153,8 +156,8 @@ public final class ServerChecks {
         this.sql = sql;
         this.editedFiles = editedFiles;
         time = background.time();
-        quickJob = background.job("server-checks");
-        slowJob = background.job("slow-server-checks");
+        quickJob = background.job(JobKind.SERVER_CHECKS);
+        slowJob = background.job(JobKind.SLOW_SERVER_CHECKS);
     }
 
     /// Runs every check now, on the server that these settings describe.
@@ -193,10 +196,11 @@ public final class ServerChecks {
         return new Report(findings, observations.build());
     }
 
-    /// Starts the checks that are due. Returns immediately.
+    /// Takes note of a probe.
     public synchronized void update(LocalPostgres seen) {
         stalled = stalls.update(seen, time.nanos());
         LocalPostgres.Server server = seen.running();
+        answered = server;
         if (server == null) {
             if (!(seen instanceof LocalPostgres.Unresponsive)) {
                 started = null;
@@ -218,8 +222,14 @@ public final class ServerChecks {
             subject = now;
             entries.forEach(entry -> entry.due = Deadline.after(time, SOON));
         }
-        start(quickJob, false, now, server.version());
-        start(slowJob, true, now, server.version());
+    }
+
+    /// Starts the checks that are due. Returns immediately.
+    public synchronized void maintain() {
+        if (answered != null && subject != null) {
+            start(quickJob, false, subject, answered.version());
+            start(slowJob, true, subject, answered.version());
+        }
     }
 
     /// Brings all checks forward, because the server has loaded its files.
@@ -236,7 +246,10 @@ public final class ServerChecks {
         if (due.isEmpty() || !job.isDue()) {
             return;
         }
-        Deadline next = Deadline.after(time, INTERVAL);
+        Deadline next =
+                Deadline.after(
+                        time,
+                        (slow ? JobKind.SLOW_SERVER_CHECKS : JobKind.SERVER_CHECKS).interval());
         due.forEach(entry -> entry.due = next);
         CheckedServer server =
                 new CheckedServer(

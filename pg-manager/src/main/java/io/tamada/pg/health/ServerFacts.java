@@ -29,11 +29,15 @@ final class ServerFacts implements ServerCheck {
     private static final String DUTIES =
             "SELECT coalesce(current_setting(name, true), '') FROM unnest('{archive_mode,archive_command,archive_library,ssl}'::text[]) WITH ORDINALITY p(name, n) ORDER BY n";
 
-    private volatile @Nullable Boolean archives;
-    private volatile @Nullable Boolean offersTls;
-    private volatile @Nullable String applyDelay;
-    private volatile @Nullable String lastArchived;
-    private volatile @Nullable String accessVersion;
+    /// Null before the first run has completed.
+    private volatile @Nullable Result last;
+
+    private record Result(
+            boolean archives,
+            boolean offersTls,
+            @Nullable String applyDelay,
+            @Nullable String lastArchived,
+            @Nullable String accessVersion) {}
 
     @Override
     public String id() {
@@ -46,15 +50,18 @@ final class ServerFacts implements ServerCheck {
         List<String> running =
                 server.sql().call(session -> ServerCondition.sentences(session, DUTIES));
         // A promotion cannot change archive_mode.
-        archives =
+        boolean archives =
                 !running.get(0).equals("off")
                         && !(asPrimary(settings, "archive_command", running.get(1))
                                         + asPrimary(settings, "archive_library", running.get(2)))
                                 .isBlank();
-        offersTls = Values.bool(asPrimary(settings, "ssl", running.get(3))).orElse(false);
-        applyDelay = server.isPrimary() ? null : applyDelay(server);
-        lastArchived = server.isPrimary() ? server.sql().one(LAST_ARCHIVED) : null;
-        accessVersion = accessVersion(server);
+        last =
+                new Result(
+                        archives,
+                        Values.bool(asPrimary(settings, "ssl", running.get(3))).orElse(false),
+                        server.isPrimary() ? null : applyDelay(server),
+                        server.isPrimary() ? server.sql().one(LAST_ARCHIVED) : null,
+                        accessVersion(server));
         return List.of();
     }
 
@@ -86,12 +93,15 @@ final class ServerFacts implements ServerCheck {
 
     @Override
     public void addTo(MemberObservations.Builder observations) {
-        observations
-                .archives(archives)
-                .offersTls(offersTls)
-                .applyDelay(applyDelay)
-                .lastArchivedWal(lastArchived)
-                .accessVersion(accessVersion);
+        Result known = last;
+        if (known != null) {
+            observations
+                    .archives(known.archives())
+                    .offersTls(known.offersTls())
+                    .applyDelay(known.applyDelay())
+                    .lastArchivedWal(known.lastArchived())
+                    .accessVersion(known.accessVersion());
+        }
     }
 
     private static String asPrimary(ServerSettings settings, String name, String running) {

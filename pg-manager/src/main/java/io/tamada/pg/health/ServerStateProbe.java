@@ -37,8 +37,13 @@ public final class ServerStateProbe {
     private final StoppedProbe stopped;
     private final ServerAnswers answers;
     private final MissingWalDetector walDetector;
-    private volatile boolean passwordRejected;
-    private volatile boolean orphans;
+    // What the probe in progress has found.
+    private boolean passwordRejected;
+    private boolean orphans;
+
+    /// @param passwordRejected whether the server rejected the user name or password
+    /// @param orphans whether children of a dead postmaster are left
+    record Result(LocalPostgres seen, boolean passwordRejected, boolean orphans) {}
 
     public ServerStateProbe(
             TimeSource time,
@@ -67,14 +72,15 @@ public final class ServerStateProbe {
         this.walDetector = walDetector;
     }
 
-    LocalPostgres look(Deadline by) throws InterruptedException {
+    /// Called by one thread at a time.
+    Result look(Deadline by) throws InterruptedException {
         passwordRejected = false;
         orphans = false;
         LocalPostgres seen = probe(by.within(PROBE_MAX));
         if (!(seen instanceof LocalPostgres.Stopped)) {
             stopped.left();
         }
-        return seen;
+        return new Result(seen, passwordRejected, orphans);
     }
 
     private LocalPostgres probe(Deadline within) throws InterruptedException {
@@ -105,14 +111,6 @@ public final class ServerStateProbe {
             case "starting", "standby" -> starting(within);
             default -> asked(within);
         };
-    }
-
-    boolean wasPasswordRejected() {
-        return passwordRejected;
-    }
-
-    boolean sawOrphans() {
-        return orphans;
     }
 
     private boolean wasPrimary() {

@@ -5,6 +5,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.WalSender;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.OldNames;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// standby. It polls only on a primary in synchronous mode that has a standby to spare, and costs
 /// far less than an HA cycle.
 public final class StandbyWatch {
-    private static final Duration INTERVAL = Duration.ofMillis(400);
+    private static final Duration INTERVAL = JobKind.STANDBY_WATCH.interval();
 
     /// @param standbys how many synchronous standbys the last probe has found
     private record Target(int version, long standbys) {}
@@ -37,7 +38,7 @@ public final class StandbyWatch {
     private volatile @Nullable String blockedAt;
 
     public StandbyWatch(Background background, KeptSession session, Changes changes) {
-        job = background.job("standby-watch");
+        job = background.job(JobKind.STANDBY_WATCH);
         this.session = session;
         this.changes = changes;
     }
@@ -46,7 +47,7 @@ public final class StandbyWatch {
         return target != null && blockedAt != null;
     }
 
-    /// Starts or ends the polling after a probe.
+    /// Takes note of a probe, which may end the polling.
     public void update(LocalPostgres seen, ClusterSettings cluster) {
         Target wanted = null;
         if (seen instanceof LocalPostgres.Primary primary
@@ -66,7 +67,11 @@ public final class StandbyWatch {
                             : null;
         }
         target = wanted;
-        if (wanted != null) {
+    }
+
+    /// Starts the polling if the last probe calls for it.
+    void maintain() {
+        if (target != null) {
             job.repeat(this::poll);
         }
     }

@@ -1,5 +1,7 @@
 package io.tamada.pg.health;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.TimeSource;
@@ -8,6 +10,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,9 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +34,7 @@ public final class StorageProbe implements AutoCloseable {
     /// A primary panics if it cannot create a WAL segment of this size.
     static final long WAL_FILE_BYTES = 16L << 20;
 
-    private static final Duration PAUSE = Duration.ofSeconds(5);
+    private static final Duration PAUSE = JobKind.STORAGE_PROBE.interval();
 
     /// A failed check is repeated after this delay, and reported only if it fails again.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -39,53 +42,50 @@ public final class StorageProbe implements AutoCloseable {
     private static final Duration OVERDUE = Duration.ofSeconds(3);
     private static final int BLOCK = 8192;
 
-    /// Base backups and `pg_rewind` skip files with this name, in case one is left behind.
-
     private final TimeSource time;
 
     private final DataCreation creation;
     private final DataDirectory data;
     private final Supplier<@Nullable String> detachment;
     private final Runnable changed;
-    private final Job.Work upkeep;
     private final Job job;
 
-    /// Whether the last check has failed.
-    private volatile boolean suspected;
+    private volatile State state = new State(null, false, null);
 
-    /// The start time of the write in progress; null if there is none.
-    private volatile @Nullable Long busySince;
+    /// @param busySince the start time of the write in progress; null if there is none
+    /// @param suspected whether the last check has failed
+    private record State(@Nullable Long busySince, boolean suspected, @Nullable Found found) {}
 
-    private volatile @Nullable Found found;
-
-    private record Found(String problem, long sinceNanos) {}
+    private record Found(Finding problem, long sinceNanos) {}
 
     /// @param detachment checks whether the directory is still the server's, and returns why not
     /// @param changed called when a fault appears or clears
-    /// @param upkeep called periodically, for other disk work that may hang
     public StorageProbe(
             Background background,
             DataCreation creation,
             DataDirectory data,
             Supplier<@Nullable String> detachment,
-            Runnable changed,
-            Job.Work upkeep) {
+            Runnable changed) {
         time = background.time();
-        job = background.job("storage-probe");
+        job = background.job(JobKind.STORAGE_PROBE);
         this.creation = creation;
         this.data = data;
         this.detachment = detachment;
         this.changed = changed;
-        this.upkeep = upkeep;
     }
 
-    /// Returns the known fault; null if there is none. The first call starts the probe.
-    public @Nullable StorageFault fault() {
+    /// Starts the probe unless it is running.
+    public void start() {
         if (!job.isRunning()) {
             job.repeat(this::probe);
         }
+    }
+
+    /// Returns the known fault; null if there is none.
+    public @Nullable StorageFault fault() {
+        State last = state;
         long now = time.nanos();
-        Long busy = busySince;
+        Long busy = last.busySince();
         if (busy != null && now - busy > OVERDUE.toNanos()) {
             Duration elapsed = Duration.ofNanos(now - busy);
             return new StorageFault(
@@ -97,59 +97,55 @@ public final class StorageProbe implements AutoCloseable {
                     false,
                     elapsed);
         }
-        Found known = found;
+        Found known = last.found();
         return known == null
                 ? null
                 : new StorageFault(
-                        known.problem(), true, Duration.ofNanos(now - known.sinceNanos()));
+                        known.problem().text(), true, Duration.ofNanos(now - known.sinceNanos()));
     }
 
     /// @return the pause before the next probe
-    private Duration probe() throws IOException, SQLException, InterruptedException {
+    private Duration probe() {
         long begun = time.nanos();
+        State last = state;
+        Found before = last.found();
+        State next = last;
         boolean detached;
-        String problem;
-        busySince = begun;
+        state = new State(begun, last.suspected(), before);
         try {
             detached = !creation.isFilling() && detachment.get() != null;
-            problem = detached ? null : problem();
+            Optional<Finding> problem = detached ? Optional.empty() : problem();
+            long since = before == null ? begun : before.sinceNanos();
+            Found found =
+                    problem.isPresent() && last.suspected()
+                            ? new Found(problem.get(), since)
+                            : null;
+            next = new State(null, problem.isPresent(), found);
         } finally {
-            busySince = null;
+            state = next;
         }
-        Found before = found;
-        if (problem == null) {
-            found = null;
-        } else if (suspected) {
-            found = new Found(problem, before == null ? begun : before.sinceNanos());
-        }
-        suspected = problem != null;
-        if (detached || (before == null) != (found == null)) {
+
+        if (detached || (before == null) != (next.found() == null)) {
             changed.run();
         }
-        if (!detached) {
-            upkeep.run();
-        }
-        return suspected ? RETRY_DELAY : PAUSE;
+        return next.suspected() ? RETRY_DELAY : PAUSE;
     }
 
-    /// Probes the disks. Returns null if they are healthy or there is no data.
-    private @Nullable String problem() {
+    /// Probes the disks. Finds nothing if they are healthy or there is no data.
+    private Optional<Finding> problem() {
         DataDirectory directory = data;
         if (creation.isFilling() || !directory.hasData()) {
-            return null;
+            return Optional.empty();
         }
         Path wal = directory.walDirectory();
         List<Path> places =
                 device(wal).equals(device(directory.root()))
                         ? List.of(wal)
                         : List.of(wal, directory.root());
-        for (Path place : places) {
-            String problem = problemOf(place, place.equals(wal) ? WAL_FILE_BYTES : 0);
-            if (problem != null) {
-                return problem;
-            }
-        }
-        return null;
+        return places.stream()
+                .map(place -> problemOf(place, place.equals(wal) ? WAL_FILE_BYTES : 0))
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     private static Object device(Path path) {
@@ -161,28 +157,34 @@ public final class StorageProbe implements AutoCloseable {
     }
 
     /// @param room the required free space in bytes
-    private @Nullable String problemOf(Path place, long room) {
+    private Optional<Finding> problemOf(Path place, long room) {
         try {
             write(place);
             // This call needs no mount table, which a container or chroot may lack. 0 means
             // unknown: with no free space at all, the write would have failed.
             long usable = place.toFile().getUsableSpace();
             return usable == 0 || usable >= room
-                    ? null
-                    : "the disk of "
-                            + place
-                            + " is full: "
-                            + usable / (1 << 20)
-                            + " MB left, less than one WAL segment; free up space or enlarge the disk";
+                    ? Optional.empty()
+                    : Optional.of(
+                            AlarmCode.STORAGE_FAULT.finding(
+                                    "the disk of "
+                                            + place
+                                            + " is full: "
+                                            + usable / (1 << 20)
+                                            + " MB left, less than one WAL segment",
+                                    "free up space or enlarge the disk"));
         } catch (AccessDeniedException | NoSuchFileException e) {
             // The directory is being replaced or has another owner. Other checks report that.
-            return null;
+            return Optional.empty();
         } catch (IOException e) {
-            return "could not write to the disk of "
-                    + place
-                    + " ("
-                    + Errors.text(e)
-                    + "): free up space or repair the storage";
+            return Optional.of(
+                    AlarmCode.STORAGE_FAULT.finding(
+                            "could not write to the disk of "
+                                    + place
+                                    + " ("
+                                    + Errors.text(e)
+                                    + "): free up space or repair the storage",
+                            ""));
         }
     }
 

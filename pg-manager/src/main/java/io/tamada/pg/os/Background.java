@@ -6,10 +6,10 @@ import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 
-/// Owns the [Job]s that watch and maintain the server beside the HA loop. A check that keeps
-/// failing would otherwise look like one that finds nothing, so it raises an alarm.
+/// Owns the [Job]s that watch and maintain the server beside the HA loop; [JobKind] lists them. A
+/// check that keeps failing would otherwise look like one that finds nothing, so it raises an
+/// alarm.
 public final class Background implements AutoCloseable {
     public static final AlarmCode CHECK_FAILED =
             AlarmCode.warning("check_failed", "A check cannot run");
@@ -25,6 +25,10 @@ public final class Background implements AutoCloseable {
         return time;
     }
 
+    public Job job(JobKind kind) {
+        return job(kind.label());
+    }
+
     /// @param name names its thread, and the job in an alarm
     public Job job(String name) {
         Job job = new Job(name, PlatformThreads.factory(name), time);
@@ -35,13 +39,7 @@ public final class Background implements AutoCloseable {
     /// Called in every HA cycle, so it also retries the jobs that got no thread.
     public List<Finding> problems() {
         jobs.forEach(Job::startPending);
-        return jobs.stream()
-                .flatMap(job -> Stream.ofNullable(job.failure()))
-                .map(failure ->
-                        CHECK_FAILED.finding(
-                                failure,
-                                "see the agent log; until then the absence of its alarms means nothing"))
-                .toList();
+        return jobs.stream().flatMap(job -> job.failure().stream()).toList();
     }
 
     /// Lets no job start again. Work in progress continues, unless its owner

@@ -1,11 +1,13 @@
 package io.tamada.pg.os;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -200,14 +202,15 @@ public final class Job {
         }
     }
 
-    /// Returns why the job keeps failing; null if it does not.
-    synchronized @Nullable String failure() {
-        Failure known = failure;
-        return known != null
-                        && known.count() >= FAILURES_BEFORE_ALARM
-                        && !known.forgotten().hasPassed()
-                ? known.text()
-                : null;
+    /// Returns the alarm of a job that keeps failing.
+    synchronized Optional<Finding> failure() {
+        return Optional.ofNullable(failure)
+                .filter(known ->
+                        known.count() >= FAILURES_BEFORE_ALARM && !known.forgotten().hasPassed())
+                .map(known ->
+                        Background.CHECK_FAILED.finding(
+                                known.text(),
+                                "see the agent log; until then the absence of its alarms means nothing"));
     }
 
     /// Waits until no run is in progress or requested.

@@ -8,6 +8,7 @@ import io.tamada.pg.config.file.AutoConf;
 import io.tamada.pg.config.file.DecodingGate;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.RequiredStandbys;
 import io.tamada.pg.sql.SqlProbe;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class ConsumerWatch {
 
     /// Also how far a standby may lag.
-    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration INTERVAL = JobKind.CONSUMER_WATCH.interval();
 
     /// Consumers wait for an invalidated slot forever. They wait only in PostgreSQL 17 and later.
     private static final String FLUSHED =
@@ -46,7 +47,8 @@ final class ConsumerWatch {
     /// Null unless there is something to poll for.
     private volatile @Nullable RequiredStandbys quorum;
 
-    private volatile QuorumPace pace = QuorumPace.START;
+    /// Only the job uses it.
+    private QuorumPace pace = QuorumPace.START;
 
     /// @param passOver is told the slots that are behind
     ConsumerWatch(
@@ -55,7 +57,7 @@ final class ConsumerWatch {
             AutoConf autoConf,
             Consumer<List<String>> passOver) {
         time = background.time();
-        job = background.job("consumer-watch");
+        job = background.job(JobKind.CONSUMER_WATCH);
         this.sql = sql;
         this.autoConf = autoConf;
         this.passOver = passOver;

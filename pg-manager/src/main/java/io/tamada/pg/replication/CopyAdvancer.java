@@ -5,6 +5,7 @@ import io.tamada.pg.action.Actions;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.replication.SlotStep.AdvanceCopy;
 import io.tamada.pg.sql.Sql;
 import java.sql.Connection;
@@ -36,7 +37,7 @@ final class CopyAdvancer {
     CopyAdvancer(Background background, Logins logins, Actions actions) {
         this.logins = logins;
         this.actions = actions;
-        job = background.job("advance-logical-slots");
+        job = background.job(JobKind.ADVANCE_LOGICAL_SLOTS);
     }
 
     /// Replaces the work that has not begun.

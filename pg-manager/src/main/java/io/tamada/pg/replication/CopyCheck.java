@@ -12,6 +12,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// Patroni or an earlier release may lack; and the same options as the leader's slot.
 final class CopyCheck {
 
-    private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration RECHECK_INTERVAL = JobKind.LOGICAL_SLOT_COPIES.interval();
 
     /// An invalidated slot still shows its `catalog_xmin`, but retains nothing.
     private static final String RETAINED =
@@ -67,8 +68,11 @@ final class CopyCheck {
     /// The copies whose option `failover` differs from that of the leader's slot.
     private final Set<String> otherFailover = new HashSet<>();
 
-    private volatile boolean synchronizes;
-    private volatile List<String> outdated = List.of();
+    private volatile Probed last = new Probed(false, List.of());
+
+    /// @param synchronizes whether PostgreSQL synchronizes the slots itself
+    /// @param outdated see [io.tamada.ha.port.PostgresFacts#outdatedSlots]
+    private record Probed(boolean synchronizes, List<String> outdated) {}
 
     CopyCheck(
             Background background,
@@ -82,7 +86,7 @@ final class CopyCheck {
         this.sql = sql;
         this.logins = logins;
         this.actions = actions;
-        rechecks = background.job("logical-slot-copies");
+        rechecks = background.job(JobKind.LOGICAL_SLOT_COPIES);
     }
 
     /// Takes note of a probe. Without `sync_replication_slots`, a copy that PostgreSQL has made can
@@ -90,9 +94,9 @@ final class CopyCheck {
     ///
     /// @param permanent the slots that every member should have
     synchronized void answered(SqlProbe.Facts facts, List<String> permanent) {
-        synchronizes = facts.synchronizesSlots();
+        boolean synchronizes = facts.synchronizesSlots();
         otherFailover.retainAll(facts.standby() ? facts.slots().keySet() : Set.of());
-        outdated =
+        List<String> outdated =
                 !facts.standby() || synchronizes
                         ? List.of()
                         : permanent.stream()
@@ -102,11 +106,12 @@ final class CopyCheck {
                                             && (slot.synced() || otherFailover.contains(name));
                                 })
                                 .toList();
+        last = new Probed(synchronizes, outdated);
     }
 
     /// @see io.tamada.ha.port.PostgresFacts#outdatedSlots
     List<String> outdated() {
-        return outdated;
+        return last.outdated();
     }
 
     /// @see CopyProof#marked
@@ -233,7 +238,9 @@ final class CopyCheck {
         }
         String failover = version >= 170_000 ? "failover" : "false";
         String essential =
-                synchronizes ? "two_phase, failover" : version >= 140_000 ? "two_phase" : "false";
+                last.synchronizes()
+                        ? "two_phase, failover"
+                        : version >= 140_000 ? "two_phase" : "false";
         Map<String, String> own = ofOwnSlots(essential);
         Map<String, String> ownFailover = ofOwnSlots(failover);
         Map<String, String> leaders;

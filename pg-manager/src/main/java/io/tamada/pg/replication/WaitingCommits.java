@@ -5,6 +5,7 @@ import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.sql.KeptSession;
 import java.sql.SQLException;
@@ -51,7 +52,7 @@ final class WaitingCommits {
         this.sql = sql;
         this.checkpointer = checkpointer;
         this.actions = actions;
-        job = background.job("waiting-commits");
+        job = background.job(JobKind.WAITING_COMMITS);
     }
 
     /// Notices names that have become empty, whoever has changed them. Returns immediately.

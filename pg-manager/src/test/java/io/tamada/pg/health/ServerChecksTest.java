@@ -65,6 +65,7 @@ class ServerChecksTest extends ServerFixture {
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
                     checks(instance).update(seen);
+                    checks(instance).maintain();
                     return checks(instance).findings().stream()
                             .map(problem -> problem.code().id())
                             .toList()
@@ -214,6 +215,7 @@ class ServerChecksTest extends ServerFixture {
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
                     checks(instance).update(seen);
+                    checks(instance).maintain();
                     return List.of(scopes)
                             .equals(checks(instance).observations(false).asynchronousCommit());
                 });
@@ -375,7 +377,8 @@ class ServerChecksTest extends ServerFixture {
         BooleanSupplier isRefused =
                 () -> {
                     time.advance(Duration.ofSeconds(3));
-                    check.check(process, ClusterSettings.DEFAULT, true);
+                    check.update(process, ClusterSettings.DEFAULT, true);
+                    check.maintain();
                     return check.failure() != null;
                 };
 
@@ -395,7 +398,6 @@ class ServerChecksTest extends ServerFixture {
         TestServer server = server("one");
         server.bootstrap();
 
-        // This starts the periodic work.
         assertThat(server.manager.facts().storageFault()).isNull();
 
         set(server, "max_files_per_process = 777");
@@ -434,6 +436,7 @@ class ServerChecksTest extends ServerFixture {
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
                     checks(instance).update(seen);
+                    checks(instance).maintain();
                     return segment.equals(checks(instance).observations(false).lastArchivedWal());
                 });
 
@@ -444,6 +447,7 @@ class ServerChecksTest extends ServerFixture {
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
                     checks(instance).update(seen);
+                    checks(instance).maintain();
                     return checks(instance).observations(false).lastArchivedWal() == null;
                 });
         instance.sql.close();
@@ -490,6 +494,7 @@ class ServerChecksTest extends ServerFixture {
                 seen -> {
                     time.advance(Duration.ofMinutes(1));
                     checks(instance).update(seen);
+                    checks(instance).maintain();
                     return List.of(scopes).equals(checks(instance).observations(false).readOnly());
                 });
     }

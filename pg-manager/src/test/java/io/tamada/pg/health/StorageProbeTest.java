@@ -40,13 +40,15 @@ class StorageProbeTest {
     }
 
     private static StorageProbe probe(DataDirectory data, Runnable changed) {
-        return new StorageProbe(
-                new Background(TestServer.TIME),
-                new DataCreation(),
-                data,
-                () -> null,
-                changed,
-                () -> {});
+        StorageProbe probe =
+                new StorageProbe(
+                        new Background(TestServer.TIME),
+                        new DataCreation(),
+                        data,
+                        () -> null,
+                        changed);
+        probe.start();
+        return probe;
     }
 
     @Test
