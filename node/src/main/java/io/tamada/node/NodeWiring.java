@@ -373,10 +373,8 @@ final class NodeWiring {
                             + unresponsive.problem()
                             + "); correct them in the configuration, or change the user's password in PostgreSQL");
         }
-        if (seen instanceof LocalPostgres.Unresponsive) {
-            // The children of a dead postmaster must not run on until the DCS has been opened.
-            boolean _ = postgres.maintain(seen);
-        }
+        // The children of a dead postmaster must not run on until the DCS has been opened.
+        boolean _ = postgres.fenceOrphans();
     }
 
     /// Receives a reloaded configuration before the other components do.

@@ -5,6 +5,7 @@ import io.tamada.ha.model.Finding;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// up the HA loop.
 public final class PeriodicChecks {
 
-    private static final Duration INTERVAL = Duration.ofSeconds(30);
+    private static final Duration INTERVAL = JobKind.HOST_CHECKS.interval();
 
     private final List<Check> checks = Doctor.checks(Check.Due.PERIODICALLY);
     private final TimeSource time;
@@ -23,7 +24,7 @@ public final class PeriodicChecks {
 
     public PeriodicChecks(TimeSource time) {
         this.time = time;
-        job = new Background(time).job("host-checks");
+        job = new Background(time).job(JobKind.HOST_CHECKS);
     }
 
     /// Returns the result of the last run. Begins the next one if it is due, as it is after a

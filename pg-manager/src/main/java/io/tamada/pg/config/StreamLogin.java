@@ -4,6 +4,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
@@ -96,7 +97,7 @@ final class StreamLogin {
         this.instance = instance;
         this.sql = sql;
         this.server = server;
-        job = background.job("try-replication-login");
+        job = background.job(JobKind.TRY_REPLICATION_LOGIN);
         this.whenReleased = whenReleased;
     }
 

@@ -42,10 +42,11 @@ final class ConsumerWatch {
     private final Consumer<List<String>> passOver;
     private final Job job;
 
-    private volatile @Nullable List<String> ahead;
+    private volatile Probed last = new Probed(null, null);
 
-    /// Null unless there is something to poll for.
-    private volatile @Nullable RequiredStandbys quorum;
+    /// @param ahead see [io.tamada.ha.port.PostgresFacts#slotsAhead]
+    /// @param quorum null unless there is something to poll for
+    private record Probed(@Nullable List<String> ahead, @Nullable RequiredStandbys quorum) {}
 
     /// Only the job uses it.
     private QuorumPace pace = QuorumPace.START;
@@ -73,7 +74,7 @@ final class ConsumerWatch {
                         facts.withFailoverOption(),
                         required,
                         facts.standbySlots());
-        ahead =
+        List<String> ahead =
                 facts.standby()
                         ? null
                         : consumers.waiting().isEmpty() || canRefuse(facts)
@@ -84,7 +85,7 @@ final class ConsumerWatch {
                         && cluster.replication().isQuorum()
                         && required.names().size() > required.count()
                         && !consumers.waiting().isEmpty();
-        quorum = polls ? required : null;
+        last = new Probed(ahead, polls ? required : null);
     }
 
     /// Whether the [DecodingGate] would have an effect on this server.
@@ -96,22 +97,22 @@ final class ConsumerWatch {
 
     /// @see io.tamada.ha.port.PostgresFacts#slotsAhead
     @Nullable List<String> ahead() {
-        return ahead;
+        return last.ahead();
     }
 
     /// Starts or ends the polling. Returns immediately.
     void maintain(LocalPostgres seen) {
         if (!(seen instanceof LocalPostgres.Primary)) {
-            quorum = null;
+            last = new Probed(last.ahead(), null);
         }
-        if (quorum != null && !job.isRunning()) {
+        if (last.quorum() != null && !job.isRunning()) {
             job.repeat(this::poll);
         }
     }
 
     /// @return null when the polling ends
     private @Nullable Duration poll() {
-        RequiredStandbys required = quorum;
+        RequiredStandbys required = last.quorum();
         try {
             pace =
                     required == null

@@ -8,6 +8,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.server.PgInstance;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -33,7 +34,7 @@ public final class OriginFile {
     public OriginFile(Background background, PgInstance instance) {
         this.instance = instance;
         data = instance.data();
-        job = background.job("timeline-origin");
+        job = background.job(JobKind.TIMELINE_ORIGIN);
     }
 
     public @Nullable TimelineOrigin current() {

@@ -9,6 +9,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.RecoverySettings;
@@ -93,7 +94,7 @@ public final class TargetTimeline {
         histories = new HistoryFiles(instance.data());
         incomplete = new IncompleteRecord(instance.data(), instance.control());
         stalledAfter = Deadline.after(instance.time(), STALLED);
-        restoring = background.job("restore-history");
+        restoring = background.job(JobKind.RESTORE_HISTORY);
     }
 
     /// @param timelines the cluster's timelines; empty if unknown

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class BackgroundTest {
     private final ManualTime time = new ManualTime();
     private final Background background = new Background(time);
-    private final Job job = background.job("check");
+    private final Job job = background.job(JobKind.ARCHIVE_CHECK);
     private final AtomicInteger runs = new AtomicInteger();
 
     private void awaitIdle() throws InterruptedException {
@@ -69,6 +69,19 @@ class BackgroundTest {
     }
 
     @Test
+    void aJobThatHangsDelaysNeitherItsCallerNorAnotherJob() throws InterruptedException {
+        CountDownLatch mayEnd = new CountDownLatch(1);
+        Job hanging = background.job(JobKind.FILE_MAINTENANCE);
+        hanging.request(mayEnd::await);
+
+        poll(Duration.ZERO, false);
+
+        assertThat(runs).hasValue(1);
+        assertThat(hanging.isRunning()).isTrue();
+        mayEnd.countDown();
+    }
+
+    @Test
     void workRunsOnlyWhenItIsDue() throws InterruptedException {
         poll(Duration.ofSeconds(30), false);
         poll(Duration.ofSeconds(30), false);
@@ -91,7 +104,7 @@ class BackgroundTest {
                 .singleElement()
                 .satisfies(problem -> {
                     assertThat(problem.code().id()).isEqualTo("check_failed");
-                    assertThat(problem.message()).contains("check", "a defect");
+                    assertThat(problem.message()).contains("archive-check", "a defect");
                 });
 
         time.advance(Duration.ofSeconds(1));

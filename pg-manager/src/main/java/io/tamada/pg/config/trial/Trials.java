@@ -8,6 +8,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
@@ -88,7 +89,7 @@ public final class Trials implements AutoCloseable {
 
     public Trials(Background background, PgInstance instance, InForce inForce, Listener listener) {
         this.instance = instance;
-        worker = background.job("configuration-trial");
+        worker = background.job(JobKind.CONFIGURATION_TRIAL);
         this.inForce = inForce;
         this.listener = listener;
     }
