@@ -68,18 +68,21 @@ final class HeldBackCommits {
     ///
     /// @return true if the server refuses consumers without need, until its files are rewritten
     boolean answered(SqlProbe.Facts facts) {
-        SqlProbe.Receiver receiver = facts.receiver();
+        SqlProbe.Recovery recovery = facts.recovery();
+        SqlProbe.Receiver receiver = recovery.receiver();
         // A receiver starts at the beginning of a segment, so it also streams from an upstream that
         // lacks the rest of it. If the WAL ends there, only the upstream's own position tells.
         boolean streams =
                 receiver != null
                         && receiver.status().equals("streaming")
-                        && !facts.received().isBefore(facts.replayed())
+                        && !recovery.received().isBefore(recovery.replayed())
                         && receiver.sourceEnd() != null
-                        && !receiver.sourceEnd().isBefore(facts.replayed());
+                        && !receiver.sourceEnd().isBefore(recovery.replayed());
         needless =
-                "".equals(facts.outputPlugins())
-                        && (!facts.standby() || streams || facts.withFailoverOption().isEmpty())
+                "".equals(facts.slots().outputPlugins())
+                        && (!facts.standby()
+                                || streams
+                                || facts.slots().withFailoverOption().isEmpty())
                         && instance.files().includesDecodingGate();
         return needless;
     }

@@ -61,21 +61,22 @@ public final class PositionProbe {
     }
 
     private @Nullable Standby standby(Standby seen, SqlProbe.Facts facts) {
-        boolean moved = !Lsn.max(facts.received(), facts.replayed()).equals(seen.position());
+        SqlProbe.Recovery recovery = facts.recovery();
+        boolean moved = !Lsn.max(recovery.received(), recovery.replayed()).equals(seen.position());
         if (moved && mayHaveLeft(seen.timeline())) {
             return null;
         }
         return new Standby(
                 seen.server(),
                 // The HA loop may know from the files that the standby has replayed its own WAL.
-                facts.received().isZero()
+                recovery.received().isZero()
                                 && !seen.isReplayingOwn()
-                                && !facts.replayed().isBefore(seen.received())
-                        ? facts.replayed()
-                        : facts.received(),
-                facts.replayed(),
-                facts.replayedAt(),
-                facts.replayPaused(),
+                                && !recovery.replayed().isBefore(seen.received())
+                        ? recovery.replayed()
+                        : recovery.received(),
+                recovery.replayed(),
+                recovery.replayedAt(),
+                recovery.replayPaused(),
                 seen.replicationState(),
                 seen.upstream(),
                 seen.sourceEnd());

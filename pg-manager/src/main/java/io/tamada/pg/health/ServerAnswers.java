@@ -106,13 +106,13 @@ public final class ServerAnswers {
         reloaded |= !loadedAt.isEmpty() && !loadedAt.equals(facts.loadedAt());
         loadedAt = facts.loadedAt();
         replication.answered(facts);
-        checkpointer.sessionHas(facts.synchronousStandbyNames());
+        checkpointer.sessionHas(facts.synchronous().standbyNames());
         LocalPostgres seen = facts.standby() ? standby(facts) : primary(facts);
         last =
                 new Details(
-                        facts.asynchronousDefaults(),
-                        facts.recoveryConflict(),
-                        facts.delaysReplay(),
+                        facts.synchronous().asynchronousDefaults(),
+                        facts.recovery().conflict(),
+                        facts.recovery().delaysReplay(),
                         facts.standby() && bypassesGate(restoreCommand(facts)),
                         facts.redo(),
                         seen instanceof LocalPostgres.Standby standby
@@ -163,8 +163,8 @@ public final class ServerAnswers {
         return new LocalPostgres.Primary(
                 server(facts, timeline),
                 facts.position() == null ? Lsn.ZERO : facts.position(),
-                effectiveNames(facts.synchronousStandbyNames()),
-                facts.synchronousCommit(),
+                effectiveNames(facts.synchronous().standbyNames()),
+                facts.synchronous().commit(),
                 history(facts.startedAt(), timeline),
                 facts.controlTimeline() == timeline.value());
     }
@@ -200,7 +200,8 @@ public final class ServerAnswers {
     }
 
     private LocalPostgres standby(SqlProbe.Facts facts) throws InterruptedException {
-        SqlProbe.Receiver receiver = facts.receiver();
+        SqlProbe.Recovery recovery = facts.recovery();
+        SqlProbe.Receiver receiver = recovery.receiver();
         changes.watchReceiver(receiver == null ? null : OsProcess.of(receiver.pid()));
         boolean streaming = receiver != null && receiver.status().equals("streaming");
         Upstream upstream = role.upstream();
@@ -213,19 +214,19 @@ public final class ServerAnswers {
             upstream = null;
         }
         // Checked now, so that a promotion need not wait for it.
-        String _ = effectiveNames(facts.synchronousStandbyNames());
+        String _ = effectiveNames(facts.synchronous().standbyNames());
         Timeline timeline = timelines.of(facts, restoresFromArchive(facts));
         boolean hasReplayedOwn =
-                facts.received().isZero()
+                recovery.received().isZero()
                         && timeline != null
                         && (restoresFromArchive(facts) || facts.version() < 100_000)
-                        && ownWal.isReplayed(timeline, facts.replayed());
+                        && ownWal.isReplayed(timeline, recovery.replayed());
         return new LocalPostgres.Standby(
                 server(facts, timeline),
-                hasReplayedOwn ? facts.replayed() : facts.received(),
-                facts.replayed(),
-                facts.replayedAt(),
-                facts.replayPaused(),
+                hasReplayedOwn ? recovery.replayed() : recovery.received(),
+                recovery.replayed(),
+                recovery.replayedAt(),
+                recovery.replayPaused(),
                 streaming ? "streaming" : restoresFromArchive(facts) ? "in archive recovery" : null,
                 upstream,
                 receiver == null ? null : receiver.sourceEnd());
@@ -236,7 +237,7 @@ public final class ServerAnswers {
         String written = fileState.primaryConninfo();
         return (facts.version() >= 130_000
                         && written != null
-                        && !written.equals(facts.primaryConninfo()))
+                        && !written.equals(facts.recovery().primaryConninfo()))
                 || (facts.version() >= 120_000
                         && (autoConf.setsAny(RecoverySettings.NAMES)
                                 || (ordered.cluster().replication().isSynchronous()
@@ -247,7 +248,7 @@ public final class ServerAnswers {
     /// Before PostgreSQL 12, recovery settings cannot be queried.
     private String primaryConninfo(SqlProbe.Facts facts) {
         return facts.version() >= 120_000
-                ? facts.primaryConninfo()
+                ? facts.recovery().primaryConninfo()
                 : files.recoverySetting("primary_conninfo");
     }
 
@@ -257,7 +258,7 @@ public final class ServerAnswers {
 
     private String restoreCommand(SqlProbe.Facts facts) {
         return facts.version() >= 120_000
-                ? facts.restoreCommand()
+                ? facts.recovery().restoreCommand()
                 : files.recoverySetting("restore_command");
     }
 
@@ -270,6 +271,8 @@ public final class ServerAnswers {
                 facts.rewindable(),
                 fileState.pendingRestart(),
                 facts.senders(),
-                facts.standby() ? replication.marked(facts.slots(), timeline) : facts.slots());
+                facts.standby()
+                        ? replication.marked(facts.slots().byName(), timeline)
+                        : facts.slots().byName());
     }
 }

@@ -35,24 +35,25 @@ public final class StandbyTimeline {
     /// command and caches it. A receiver may have come and gone between two probes, so the result
     /// is then checked against the files.
     @Nullable Timeline of(SqlProbe.Facts facts, boolean fromArchive) {
+        SqlProbe.Recovery recovery = facts.recovery();
         KnownTimeline known = standbyTimeline;
         boolean same = known != null && known.serverStart().equals(facts.startedAt());
         int timeline;
-        if (facts.receiver() != null
-                && facts.receiver().sourceEnd() != null
-                && facts.receiver().timeline() > 0) {
+        if (recovery.receiver() != null
+                && recovery.receiver().sourceEnd() != null
+                && recovery.receiver().timeline() > 0) {
             // While a segment is sent again, the receiver may be on a timeline whose WAL it lacks.
             timeline =
-                    facts.received().isBefore(facts.replayed())
+                    recovery.received().isBefore(recovery.replayed())
                             ? new HistoryFiles(data)
-                                    .timelineAt(facts.replayed(), facts.receiver().timeline())
-                            : facts.receiver().timeline();
+                                    .timelineAt(recovery.replayed(), recovery.receiver().timeline())
+                            : recovery.receiver().timeline();
         } else {
             int last =
                     same && known != null && !fromArchive ? known.timeline() : identifyTimeline();
             timeline =
                     new HistoryFiles(data)
-                            .timelineAt(Lsn.max(facts.received(), facts.replayed()), last);
+                            .timelineAt(Lsn.max(recovery.received(), recovery.replayed()), last);
         }
         timeline = Math.max(timeline, facts.controlTimeline());
         if (timeline == 0) {

@@ -66,14 +66,14 @@ final class ConsumerWatch {
 
     /// Takes note of a probe that was answered.
     void answered(SqlProbe.Facts facts, ClusterSettings cluster) {
-        RequiredStandbys required = RequiredStandbys.parse(facts.synchronousStandbyNames());
+        RequiredStandbys required = RequiredStandbys.parse(facts.synchronous().standbyNames());
         Consumers consumers =
                 Consumers.of(
                         cluster,
-                        facts.slots(),
-                        facts.withFailoverOption(),
+                        facts.slots().byName(),
+                        facts.slots().withFailoverOption(),
                         required,
-                        facts.standbySlots());
+                        facts.slots().standbySlots());
         List<String> ahead =
                 facts.standby()
                         ? null
@@ -90,8 +90,8 @@ final class ConsumerWatch {
 
     /// Whether the [DecodingGate] would have an effect on this server.
     private boolean canRefuse(SqlProbe.Facts facts) {
-        return facts.outputPlugins() != null
-                && !facts.outputPluginDefaults()
+        return facts.slots().outputPlugins() != null
+                && !facts.slots().outputPluginDefaults()
                 && !autoConf.setsAny(Set.of(DecodingGate.PARAMETER));
     }
 

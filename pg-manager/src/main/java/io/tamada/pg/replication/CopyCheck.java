@@ -94,14 +94,14 @@ final class CopyCheck {
     ///
     /// @param permanent the slots that every member should have
     synchronized void answered(SqlProbe.Facts facts, List<String> permanent) {
-        boolean synchronizes = facts.synchronizesSlots();
-        otherFailover.retainAll(facts.standby() ? facts.slots().keySet() : Set.of());
+        boolean synchronizes = facts.slots().synchronizesSlots();
+        otherFailover.retainAll(facts.standby() ? facts.slots().byName().keySet() : Set.of());
         List<String> outdated =
                 !facts.standby() || synchronizes
                         ? List.of()
                         : permanent.stream()
                                 .filter(name -> {
-                                    SlotFacts slot = facts.slots().get(name);
+                                    SlotFacts slot = facts.slots().byName().get(name);
                                     return slot != null
                                             && (slot.synced() || otherFailover.contains(name));
                                 })

@@ -62,14 +62,6 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
     /// @param timeline of a primary; 0 on a standby
     /// @param controlTimeline of the latest checkpoint
     /// @param position flushed WAL of a primary; null on a standby
-    /// @param delaysReplay whether `recovery_min_apply_delay` is set; false before PostgreSQL 12
-    /// @param standbySlots `synchronized_standby_slots`; empty before PostgreSQL 17
-    /// @param synchronizesSlots `sync_replication_slots`
-    /// @param outputPlugins `output_plugin_libraries`; null if the server lacks it, and before
-    ///   PostgreSQL 17
-    /// @param outputPluginDefaults whether a role or a database has its own value of that
-    /// @param receiver null when no WAL receiver runs
-    /// @param withFailoverOption the slots to which `standbySlots` applies
     public record Facts(
             int version,
             boolean standby,
@@ -80,26 +72,50 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             int controlTimeline,
             Lsn redo,
             @Nullable Lsn position,
+            boolean rewindable,
+            List<WalSender> senders,
+            Recovery recovery,
+            Synchronous synchronous,
+            Slots slots) {}
+
+    /// How a standby receives and replays WAL.
+    ///
+    /// @param delaysReplay whether `recovery_min_apply_delay` is set; false before PostgreSQL 12
+    /// @param conflict whether replay waits for a query
+    /// @param receiver null when no WAL receiver runs
+    public record Recovery(
             Lsn received,
             Lsn replayed,
             @Nullable Instant replayedAt,
             boolean replayPaused,
             boolean delaysReplay,
-            boolean recoveryConflict,
-            boolean rewindable,
-            String synchronousStandbyNames,
-            String synchronousCommit,
-            boolean asynchronousDefaults,
+            boolean conflict,
+            String primaryConninfo,
+            String restoreCommand,
+            @Nullable Receiver receiver) {}
+
+    /// The settings of synchronous replication.
+    ///
+    /// @param standbyNames `synchronous_standby_names`
+    /// @param commit `synchronous_commit`
+    /// @param asynchronousDefaults whether a role or a database may have a weaker value of that
+    public record Synchronous(String standbyNames, String commit, boolean asynchronousDefaults) {}
+
+    /// The replication slots, and the settings that affect their consumers.
+    ///
+    /// @param withFailoverOption the slots to which `standbySlots` applies
+    /// @param standbySlots `synchronized_standby_slots`; empty before PostgreSQL 17
+    /// @param synchronizesSlots `sync_replication_slots`
+    /// @param outputPlugins `output_plugin_libraries`; null if the server lacks it, and before
+    ///   PostgreSQL 17
+    /// @param outputPluginDefaults whether a role or a database has its own value of that
+    public record Slots(
+            Map<String, SlotFacts> byName,
+            Set<String> withFailoverOption,
             String standbySlots,
             boolean synchronizesSlots,
             @Nullable String outputPlugins,
-            boolean outputPluginDefaults,
-            String primaryConninfo,
-            String restoreCommand,
-            @Nullable Receiver receiver,
-            List<WalSender> senders,
-            Map<String, SlotFacts> slots,
-            Set<String> withFailoverOption) {}
+            boolean outputPluginDefaults) {}
 
     public record Receiver(long pid, String status, int timeline, @Nullable Lsn sourceEnd) {}
 
@@ -153,6 +169,33 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
             Map<String, SlotFacts> slots,
             Set<String> withOption)
             throws SQLException {
+        return new Facts(
+                version,
+                r.getBoolean("standby"),
+                new SystemId(text(r, "system_id")),
+                r.getObject("started", OffsetDateTime.class).toInstant(),
+                text(r, "loaded"),
+                r.getInt("timeline"),
+                r.getInt("control_timeline"),
+                zeroIfNull(lsn(r, "redo")),
+                lsn(r, "position"),
+                r.getBoolean("rewindable"),
+                senders,
+                recovery(r),
+                new Synchronous(
+                        text(r, "sync_names"),
+                        text(r, "sync_commit"),
+                        r.getBoolean("async_defaults")),
+                new Slots(
+                        slots,
+                        withOption,
+                        text(r, "standby_slots"),
+                        r.getBoolean("syncs_slots"),
+                        r.getString("plugins"),
+                        r.getBoolean("plugin_defaults")));
+    }
+
+    private static Recovery recovery(ResultSet r) throws SQLException {
         long receiverPid = r.getLong("receiver_pid");
         Receiver receiver =
                 r.wasNull() || r.getString("receiver_status") == null
@@ -168,36 +211,16 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                 streamed != null ? streamed : r.getBoolean("replayed_all") ? replayed : Lsn.ZERO;
         Lsn written = zeroIfNull(lsn(r, "written"));
         OffsetDateTime replayedAt = r.getObject("replayed_at", OffsetDateTime.class);
-        return new Facts(
-                version,
-                r.getBoolean("standby"),
-                new SystemId(text(r, "system_id")),
-                r.getObject("started", OffsetDateTime.class).toInstant(),
-                text(r, "loaded"),
-                r.getInt("timeline"),
-                r.getInt("control_timeline"),
-                zeroIfNull(lsn(r, "redo")),
-                lsn(r, "position"),
+        return new Recovery(
                 Lsn.max(received, written),
                 replayed,
                 replayedAt == null ? null : replayedAt.toInstant(),
                 r.getBoolean("paused"),
                 r.getBoolean("delays"),
                 r.getBoolean("conflict") && !r.getBoolean("paused"),
-                r.getBoolean("rewindable"),
-                text(r, "sync_names"),
-                text(r, "sync_commit"),
-                r.getBoolean("async_defaults"),
-                text(r, "standby_slots"),
-                r.getBoolean("syncs_slots"),
-                r.getString("plugins"),
-                r.getBoolean("plugin_defaults"),
                 text(r, "conninfo"),
                 text(r, "archive"),
-                receiver,
-                senders,
-                slots,
-                withOption);
+                receiver);
     }
 
     private static void readSenders(Statement statement, List<WalSender> into) throws SQLException {
