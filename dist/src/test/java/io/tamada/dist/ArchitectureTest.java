@@ -213,7 +213,7 @@ class ArchitectureTest {
                     "Postmaster.endHeld",
                     "Postmaster.killAll",
                     // The stop that the policy has ordered, and that of a temporary server.
-                    "Shutdown.run",
+                    "ServerStop.shutDown",
                     "UpgradeCheck.whileRunning");
 
     /// The types without an export that `tamadactl` shares with the agent. They start the process,
@@ -250,7 +250,7 @@ class ArchitectureTest {
                     "DataStore.deleteInherited",
                     "HistoryFiles.removePlaceholder",
                     "LockFiles.removeIf",
-                    "Promotion.order");
+                    "Promotion.signalPromotion");
 
     /// Of what users touch, only the agent reaches the machinery, and the machinery does not know
     /// the agent.

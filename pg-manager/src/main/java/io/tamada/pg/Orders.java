@@ -12,8 +12,7 @@ import io.tamada.pg.data.DataStore;
 import io.tamada.pg.hooks.Callbacks;
 import io.tamada.pg.replication.Replication;
 import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.task.PromotionCheckpoint;
-import io.tamada.pg.task.ReplayRelease;
+import io.tamada.pg.task.ServerControl;
 import io.tamada.pg.timeline.ResentSegment;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
@@ -30,8 +29,7 @@ final class Orders {
     private final Replication replication;
     private final Archive archive;
     private final TargetTimeline target;
-    private final PromotionCheckpoint checkpoint;
-    private final ReplayRelease replayRelease;
+    private final ServerControl server;
     private final Callbacks scripts;
 
     /// Whether the next [PostgresOrder.Configure] follows an operator's reload.
@@ -46,8 +44,7 @@ final class Orders {
             Replication replication,
             Archive archive,
             TargetTimeline target,
-            PromotionCheckpoint checkpoint,
-            ReplayRelease replayRelease,
+            ServerControl server,
             Callbacks scripts) {
         this.settings = settings;
         this.store = store;
@@ -57,8 +54,7 @@ final class Orders {
         this.replication = replication;
         this.archive = archive;
         this.target = target;
-        this.checkpoint = checkpoint;
-        this.replayRelease = replayRelease;
+        this.server = server;
         this.scripts = scripts;
     }
 
@@ -112,10 +108,10 @@ final class Orders {
             case PostgresOrder.SyncSlots(var plan) -> replication.syncSlots(plan, by);
             case PostgresOrder.ProveSlots proof -> replication.proveSlots(proof);
             case PostgresOrder.StartCheckpoint() -> {
-                checkpoint.start();
+                server.startCheckpoint();
                 yield OrderResult.DONE;
             }
-            case PostgresOrder.ResumeReplay() -> replayRelease.resume();
+            case PostgresOrder.ResumeReplay() -> server.resumeReplay();
             case PostgresOrder.AssumeRole(var role) -> configuration.assumeRole(role, by);
         };
     }

@@ -30,7 +30,6 @@ import io.tamada.pg.health.Probes;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.ServerRecord;
-import io.tamada.pg.rewind.StoppedWal;
 import io.tamada.pg.server.RunningPostmaster;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.settings.ServerSettings;
@@ -257,11 +256,11 @@ public final class PostgresManager implements PostgresControl {
         }
 
         if (look.asked().running() != null) {
-            parts.starts.seenReady();
+            parts.server.finishLateStart();
         }
         parts.replication.maintain(look.asked());
         parts.archive.maintain(look.seen(), parts.configuration::releaseWal);
-        parts.divergedWal.update(parts.dataProbe.facts().lineage());
+        parts.rejoin.maintain(parts.dataProbe.facts().lineage());
         return false;
     }
 
@@ -320,11 +319,11 @@ public final class PostgresManager implements PostgresControl {
     public List<Finding> currentProblems() {
         return Stream.of(
                         parts.taskProblems.current(),
-                        parts.checkpoint.problems(),
+                        parts.server.problems(),
                         parts.probes.problems(),
                         parts.replication.problems(),
                         parts.background.problems(),
-                        parts.divergedWal.problems(),
+                        parts.rejoin.problems(),
                         parts.archive.problems(),
                         parts.configuration.problems(),
                         parts.scripts.problems(settings.get()))
@@ -367,7 +366,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public void expectStatus(ClusterStatus status) {
-        parts.divergedWal.expect(status);
+        parts.rejoin.expect(status);
     }
 
     @Override
@@ -430,7 +429,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public @Nullable Lsn endOfWal(Deadline by) throws InterruptedException {
-        return new StoppedWal(parts.control, parts.data).end(by);
+        return parts.rejoin.endOfWal(by);
     }
 
     @Override
@@ -441,7 +440,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public Divergence divergenceFrom(Upstream source, Deadline by) throws InterruptedException {
-        return parts.divergence.check(source, by);
+        return parts.rejoin.divergenceFrom(source, by);
     }
 
     @Override

@@ -4,12 +4,7 @@ import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.archive.Archive;
-import io.tamada.pg.bootstrap.BaseBackup;
 import io.tamada.pg.bootstrap.Bootstrap;
-import io.tamada.pg.bootstrap.Cloning;
-import io.tamada.pg.bootstrap.NewData;
-import io.tamada.pg.bootstrap.PostBootstrap;
-import io.tamada.pg.bootstrap.ReplicaMethods;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.config.file.AutoConf;
 import io.tamada.pg.config.file.ConfigFiles;
@@ -18,7 +13,6 @@ import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
-import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.health.ClosedStandbyProbe;
 import io.tamada.pg.health.ConnectionCheck;
 import io.tamada.pg.health.DataProbe;
@@ -36,19 +30,12 @@ import io.tamada.pg.health.StoppedProbe;
 import io.tamada.pg.health.StorageProbe;
 import io.tamada.pg.hooks.Callbacks;
 import io.tamada.pg.hooks.RoleCallbacks;
-import io.tamada.pg.hooks.TaskScripts;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.replication.Replication;
-import io.tamada.pg.rewind.CrashRecovery;
-import io.tamada.pg.rewind.DivergedWal;
-import io.tamada.pg.rewind.DivergenceCheck;
-import io.tamada.pg.rewind.PgRewind;
-import io.tamada.pg.rewind.Rewind;
-import io.tamada.pg.rewind.RewindSource;
-import io.tamada.pg.rewind.StalledRewind;
+import io.tamada.pg.rewind.Rejoin;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.ClosedStandby;
@@ -61,7 +48,6 @@ import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.PublishedAddress;
-import io.tamada.pg.server.ServerEvents;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRun;
 import io.tamada.pg.server.TaskProblems;
@@ -69,23 +55,7 @@ import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
-import io.tamada.pg.task.Launch;
-import io.tamada.pg.task.PreparedRecovery;
-import io.tamada.pg.task.Promotion;
-import io.tamada.pg.task.PromotionCheckpoint;
-import io.tamada.pg.task.Readiness;
-import io.tamada.pg.task.ReplayBlockers;
-import io.tamada.pg.task.ReplayRelease;
-import io.tamada.pg.task.Restarts;
-import io.tamada.pg.task.ServerStart;
-import io.tamada.pg.task.ServerStop;
-import io.tamada.pg.task.Shutdown;
-import io.tamada.pg.task.ShutdownCheckpoints;
-import io.tamada.pg.task.StartChecks;
-import io.tamada.pg.task.StartDirectories;
-import io.tamada.pg.task.StartFiles;
-import io.tamada.pg.task.Starts;
-import io.tamada.pg.task.Stops;
+import io.tamada.pg.task.ServerControl;
 import io.tamada.pg.timeline.LocalLineage;
 import io.tamada.pg.timeline.OriginFile;
 import io.tamada.pg.timeline.OwnWal;
@@ -129,10 +99,8 @@ final class Wiring {
     final Replication replication;
     final Probes probes;
     final DataProbe dataProbe;
-    final DivergenceCheck divergence;
-    final DivergedWal divergedWal;
-    final PromotionCheckpoint checkpoint;
-    final Starts starts;
+    final ServerControl server;
+    final Rejoin rejoin;
     final Fencing fencing;
     final Orders orders;
     final Tasks tasks;
@@ -149,12 +117,10 @@ final class Wiring {
     private final DataWriters writers;
     private final OrphanedProcesses orphans;
     private final AutoConf autoConf;
-    private final WalRecords records;
     private final Checkpointer checkpointer;
     private final ClosedStandby closed;
     private final OwnWal ownWal;
     final LocalLineage lineage;
-    private final RewindSource rewindSource;
     private final StorageProbe storage;
 
     Wiring(EffectiveSettings settings, TimeSource time) {
@@ -178,12 +144,10 @@ final class Wiring {
         closed = new ClosedStandby(instance, session);
         orphans = new OrphanedProcesses(instance, writers, actions);
         store = new DataStore(instance, writers, orphans, actions, creation);
-        records = instance.walRecords();
         origin = new OriginFile(background, instance);
         lineage = new LocalLineage(instance);
         address = new PublishedAddress(instance);
 
-        checkpoint = new PromotionCheckpoint(background, postmaster, logins, session, changes);
         archive =
                 new Archive(
                         background,
@@ -230,19 +194,63 @@ final class Wiring {
                         callbacks,
                         actions);
         probes = probes();
-        rewindSource = new RewindSource(settings, logins, sources);
-        divergence =
-                new DivergenceCheck(
-                        store,
-                        control,
-                        postmaster,
+        server =
+                new ServerControl(
+                        instance,
+                        background,
+                        runner,
                         session,
-                        ownWal,
-                        records,
                         logins,
-                        rewindSource,
-                        role);
-        divergedWal = new DivergedWal(background, settings, store, control, records, rewindSource);
+                        sources,
+                        store,
+                        creation,
+                        archive,
+                        configuration,
+                        target,
+                        orphans,
+                        writers,
+                        closed,
+                        checkpointer,
+                        actions,
+                        callbacks,
+                        role,
+                        run,
+                        fileState,
+                        fences,
+                        hostFaults,
+                        taskProblems,
+                        changes);
+        rejoin =
+                new Rejoin(
+                        instance,
+                        background,
+                        session,
+                        logins,
+                        sources,
+                        store,
+                        archive,
+                        server,
+                        orphans,
+                        writers,
+                        ownWal,
+                        role,
+                        run,
+                        taskProblems);
+        Bootstrap bootstrap =
+                new Bootstrap(
+                        instance,
+                        runner,
+                        logins,
+                        store,
+                        creation,
+                        archive,
+                        configuration,
+                        server,
+                        rejoin,
+                        orphans,
+                        callbacks,
+                        role,
+                        run);
         fencing = new Fencing(postmaster, fences, run, role, callbacks);
         orders =
                 new Orders(
@@ -254,21 +262,9 @@ final class Wiring {
                         replication,
                         archive,
                         target,
-                        checkpoint,
-                        new ReplayRelease(background, session, replayBlockers()),
+                        server,
                         scripts);
-        ServerStart start = serverStart();
-        starts =
-                new Starts(
-                        background.job("settle-server"),
-                        start,
-                        configuration,
-                        store,
-                        creation,
-                        callbacks,
-                        role,
-                        fileState);
-        tasks = tasks(start);
+        tasks = new Tasks(postmaster, orphans, fences, server, rejoin, bootstrap, replication);
         storage =
                 new StorageProbe(
                         background,
@@ -278,113 +274,6 @@ final class Wiring {
                         changes::notifyListeners);
         dataProbe =
                 new DataProbe(time, settings, store, postmaster, ordered, origin, lineage, storage);
-    }
-
-    private Tasks tasks(ServerStart start) {
-        TaskScripts taskScripts = new TaskScripts(settings, runner);
-        ServerStop stop =
-                new ServerStop(
-                        settings,
-                        postmaster,
-                        new ShutdownCheckpoints(
-                                time, data, control, postmaster, logins, session, actions),
-                        new Shutdown(
-                                time,
-                                data,
-                                control,
-                                postmaster,
-                                session,
-                                actions,
-                                changes,
-                                taskProblems),
-                        taskScripts,
-                        archive,
-                        new ServerEvents(run, role, callbacks, changes));
-        Bootstrap bootstrap =
-                new Bootstrap(
-                        settings,
-                        store,
-                        new NewData(store, programs, binaries, runner, files),
-                        new PostBootstrap(logins, programs, runner),
-                        start,
-                        stop,
-                        configuration,
-                        callbacks,
-                        role);
-        BaseBackup baseBackup = new BaseBackup(settings, data, programs, binaries, logins, runner);
-        Cloning cloning =
-                new Cloning(
-                        store,
-                        programs,
-                        postmaster,
-                        files,
-                        new ReplicaMethods(settings, store, logins, baseBackup, creation),
-                        divergedWal,
-                        callbacks,
-                        role,
-                        run);
-        CrashRecovery crashRecovery =
-                new CrashRecovery(
-                        store, programs, binaries, control, postmaster, files, writers, run);
-        Rewind rewind =
-                new Rewind(
-                        store,
-                        control,
-                        rewindSource,
-                        stop,
-                        archive,
-                        divergedWal,
-                        crashRecovery,
-                        new PgRewind(
-                                settings,
-                                store,
-                                programs,
-                                binaries,
-                                files,
-                                writers,
-                                archive,
-                                rewindSource),
-                        role,
-                        run);
-        return new Tasks(
-                settings,
-                postmaster,
-                orphans,
-                new StalledRewind(time, orphans, rewindSource, role),
-                fences,
-                bootstrap,
-                cloning,
-                crashRecovery,
-                new Repairs(
-                        store,
-                        control,
-                        postmaster,
-                        orphans,
-                        archive,
-                        stop,
-                        rewind,
-                        cloning,
-                        ordered,
-                        creation,
-                        taskProblems),
-                starts,
-                new Stops(postmaster, stop, archive, configuration, callbacks, taskProblems),
-                new Restarts(
-                        settings, data, postmaster, programs, configuration, role, stop, starts),
-                new Promotion(
-                        background,
-                        data,
-                        postmaster,
-                        session,
-                        closed,
-                        role,
-                        configuration,
-                        changes,
-                        target,
-                        archive,
-                        taskScripts,
-                        replayBlockers()),
-                replication);
     }
 
     private Probes probes() {
@@ -452,40 +341,6 @@ final class Wiring {
                         background, settings, files, logins, session, configuration::editedFiles));
     }
 
-    private ServerStart serverStart() {
-        return new ServerStart(
-                time,
-                postmaster,
-                configuration,
-                archive,
-                new StartChecks(data, store, programs, postmaster, orphans, writers),
-                new PreparedRecovery(
-                        settings, data, control, files, programs, store, logins, sources, role),
-                new StartFiles(
-                        settings,
-                        data,
-                        control,
-                        programs,
-                        logins,
-                        store,
-                        archive,
-                        configuration,
-                        ordered,
-                        role,
-                        fileState),
-                new StartDirectories(settings, data, files, autoConf, programs, postmaster),
-                new Launch(time, settings, data, binaries, files, postmaster, fences, run, changes),
-                new Readiness(time, data, postmaster, session, closed, creation),
-                checkpointer,
-                run,
-                hostFaults,
-                changes);
-    }
-
-    private ReplayBlockers replayBlockers() {
-        return new ReplayBlockers(time, data, postmaster, session, records, actions);
-    }
-
     private Connection openSession(Sql.Replication kind) throws SQLException {
         Sql.Target local = logins.local().replicating(kind);
         return creation.isBootstrapping() ? logins.openRestored(local) : Sql.open(local);
@@ -502,7 +357,7 @@ final class Wiring {
 
         storage.close();
         changes.close();
-        checkpoint.close();
+        server.close();
         session.close();
     }
 }

@@ -8,14 +8,11 @@ import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Timeline;
-import io.tamada.ha.port.TaskProgress;
-import io.tamada.pg.bootstrap.BaseBackup;
 import io.tamada.pg.config.trial.ParameterError;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.format.WalRecords;
-import io.tamada.pg.rewind.CrashRecovery;
 import io.tamada.pg.rewind.WalComparison;
 import io.tamada.pg.settings.RunningValue;
 import io.tamada.pg.settings.ServerSettings;
@@ -23,7 +20,6 @@ import io.tamada.pg.settings.SettingsTree;
 import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.ServerAddress;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -160,27 +156,6 @@ class ParsingTest {
                 .containsExactly("a", "b c", "d \" $e", "f g", "");
         assertThatThrownBy(() -> ShellWords.split("a 'b"))
                 .hasMessageContaining("unterminated quote");
-    }
-
-    @Test
-    void lastOptions() {
-        assertThat(
-                        CrashRecovery.options(
-                                "/bin/postgres \"-D\" \"/data\" \"--max_connections=50\"\n"))
-                .containsExactly("-c", "max_connections=50");
-    }
-
-    @Test
-    void progressOfABaseBackup() {
-        List<String> told = new ArrayList<>();
-        BaseBackup.Meter meter = new BaseBackup.Meter(TaskProgress.SILENT);
-        told.add(meter.sentence("    0/204800 kB (0%), 0/1 tablespace", 0));
-        told.add(
-                meter.sentence(
-                        " 102400/204800 kB (50%), 0/1 tablespace (...0000/base/5/1247)",
-                        10_000_000_000L));
-        assertThat(told).containsExactly("0% of 200 MB", "50% of 200 MB, 10.0 MB/s, 10 s left");
-        assertThat(meter.sentence("pg_basebackup: base backup completed", 0)).isNull();
     }
 
     @ParameterizedTest

@@ -13,7 +13,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.OwnUser;
-import io.tamada.pg.rewind.DivergedWal;
+import io.tamada.pg.rewind.Rejoin;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.PgVersion;
 import java.io.IOException;
@@ -80,11 +80,11 @@ final class DataDirectoryCheck implements Check {
 
     private static void divergedWal(DiagnosticContext context, List<Finding> found) {
         ServerSettings settings = context.settings();
-        String obstacle = settings == null ? null : DivergedWal.obstacle(settings);
+        Finding obstacle = settings == null ? null : Rejoin.checkPlaceForWal(settings).orElse(null);
         if (obstacle != null) {
             found.add(
                     Topic.DATA_DIRECTORY.warning(
-                            "there is no place for the WAL of lost commits: " + obstacle,
+                            "there is no place for the WAL of lost commits: " + obstacle.message(),
                             "after a failover that loses commits, this member is neither rewound nor cloned",
                             "set postgresql.keep_diverged_wal to a directory on a disk with free space"));
         }

@@ -18,6 +18,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -103,38 +104,37 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
         return Stream.concat(walDirectories().stream(), tablespaces.stream()).toList();
     }
 
-    /// Returns why `pg_basebackup` would reject a directory even after the data is deleted; null if
-    /// all directories would be empty.
-    public @Nullable String obstacle(Path root, Intent intent) throws IOException {
-        Finding mounted = mountPoint(root);
-        if (mounted != null) {
-            return mounted.text();
+    /// Finds why `pg_basebackup` would reject a directory even after the data is deleted.
+    public Optional<Finding> obstacle(Path root, Intent intent) throws IOException {
+        Optional<Finding> mounted = mountPoint(root);
+        if (mounted.isPresent()) {
+            return mounted;
         }
         List<Path> outside = new ArrayList<>(outside());
         outside.removeAll(intent.walDirectories());
         for (Path directory : outside) {
             for (Path entry : DataDirectory.entries(directory)) {
                 if (!intent.coversInTablespace(entry)) {
-                    return entry
-                            + " does not belong to this data directory, and pg_basebackup requires "
-                            + directory
-                            + " to be empty: move it elsewhere";
+                    return CloneObstacles.of(
+                            entry
+                                    + " does not belong to this data directory, and pg_basebackup requires "
+                                    + directory
+                                    + " to be empty: move it elsewhere");
                 }
             }
         }
-        return null;
+        return Optional.empty();
     }
 
-    /// Returns why a directory can never be empty; null if all can.
-    @Nullable Finding mountPoint(Path root) {
+    /// Finds a directory that can never be empty.
+    Optional<Finding> mountPoint(Path root) {
         return Stream.concat(Stream.of(root), outside().stream())
                 .filter(directory -> Files.exists(directory.resolve("lost+found")))
-                .map(directory ->
+                .findFirst()
+                .flatMap(directory ->
                         CloneObstacles.obstacle(
                                 directory
                                         + " is a mount point that contains lost+found, and pg_basebackup requires an empty directory",
-                                "use a subdirectory"))
-                .findFirst()
-                .orElse(null);
+                                "use a subdirectory"));
     }
 }

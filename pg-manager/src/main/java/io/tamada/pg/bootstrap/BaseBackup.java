@@ -14,9 +14,9 @@ import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.Wait;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ProgramOptions;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.pg.source.SourceContent;
 import io.tamada.pg.sql.PgVersion;
@@ -31,17 +31,16 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Copies a running server with `pg_basebackup`.
-public final class BaseBackup {
+final class BaseBackup {
 
     private static final System.Logger LOG = System.getLogger(BaseBackup.class.getName());
-    static final String UNCHANGED = "; the existing data is unchanged";
 
     private static final int ATTEMPTS = 2;
     private static final Duration PAUSE = Duration.ofSeconds(5);
@@ -66,26 +65,20 @@ public final class BaseBackup {
 
     private static final Pattern PROGRESS = Pattern.compile("\\s*(\\d+)/(\\d+) kB \\((\\d+)%\\).*");
 
-    private final Supplier<ServerSettings> settings;
+    private final PgInstance instance;
+    private final Logins logins;
+    private final CommandRunner runner;
     private final DataDirectory data;
     private final Programs programs;
     private final Binaries binaries;
-    private final Logins logins;
-    private final CommandRunner runner;
 
-    public BaseBackup(
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            Programs programs,
-            Binaries binaries,
-            Logins logins,
-            CommandRunner runner) {
-        this.settings = settings;
-        this.data = data;
-        this.programs = programs;
-        this.binaries = binaries;
+    BaseBackup(PgInstance instance, Logins logins, CommandRunner runner) {
+        this.instance = instance;
         this.logins = logins;
         this.runner = runner;
+        data = instance.data();
+        programs = instance.programs();
+        binaries = instance.binaries();
     }
 
     BackupLayout layout(ServerAddress source, ProgramOptions options, Intent intent)
@@ -93,12 +86,12 @@ public final class BaseBackup {
         return BackupLayout.of(logins, programs.version(), source, options, intent);
     }
 
-    /// Returns why the backup would fail after it has begun; null if no reason was found.
-    @Nullable Finding obstacle(ServerAddress source, ProgramOptions options, Intent intent)
+    /// Finds why the backup would fail after it has begun.
+    Optional<Finding> obstacle(ServerAddress source, ProgramOptions options, Intent intent)
             throws IOException, InterruptedException {
-        CloneObstacles obstacles = new CloneObstacles(settings.get(), data);
-        Finding login = obstacles.ofLogin(() -> needsCertificate(source));
-        if (login != null) {
+        CloneObstacles obstacles = new CloneObstacles(instance.settings(), data);
+        Optional<Finding> login = obstacles.ofLogin(() -> needsCertificate(source));
+        if (login.isPresent()) {
             return login;
         }
         try (RemoteSession session =
@@ -110,13 +103,13 @@ public final class BaseBackup {
                     System.Logger.Level.INFO,
                     "Skipped the checks of the source before the base backup: {0}",
                     Sql.problem(e));
-            return null;
+            return Optional.empty();
         }
     }
 
     /// Only a refusal proves it: a source that is busy or unreachable shows nothing.
     private boolean needsCertificate(ServerAddress source) {
-        Credentials role = settings.get().replication.withoutCertificate();
+        Credentials role = instance.settings().replication.withoutCertificate();
         try (RemoteSession _ = logins.openForRepair(logins.replication(source, role))) {
             return false;
         } catch (SQLException e) {
@@ -126,21 +119,23 @@ public final class BaseBackup {
 
     /// Replaces the data after checking that the source accepts a base backup.
     ///
-    /// @return null on success, otherwise the reason; the data is then unchanged or the directory
-    ///   is empty
-    @Nullable String run(
+    /// @return why it has failed; the data is then unchanged or the directory is empty
+    Optional<Finding> run(
             ServerAddress source,
             ProgramOptions options,
             DataReplacement replacement,
             TaskProgress progress)
             throws IOException, InterruptedException {
-        String occupied =
+        Optional<Finding> occupied =
                 data.isEmpty()
-                        ? null
+                        ? Optional.empty()
                         : layout(source, options, replacement.intent())
                                 .obstacle(data.root(), replacement.intent());
-        String refusal = occupied != null ? occupied + UNCHANGED : refusal(source, options);
-        if (refusal != null) {
+        Optional<Finding> refusal =
+                occupied.isPresent()
+                        ? occupied.map(CloneObstacles::dataUnchanged)
+                        : checkSource(source, options);
+        if (refusal.isPresent()) {
             return refusal;
         }
         try {
@@ -151,7 +146,7 @@ public final class BaseBackup {
         }
     }
 
-    private @Nullable String copy(
+    private Optional<Finding> copy(
             ServerAddress source,
             ProgramOptions options,
             DataReplacement replacement,
@@ -170,8 +165,7 @@ public final class BaseBackup {
                     "replacing it with a base backup of " + source.urlForm());
             CommandResult result = attempt(source, options, arguments, replacement, progress);
             if (result.succeeded()) {
-
-                return null;
+                return Optional.empty();
             }
             problem = result.problem("base backup of " + source.urlForm());
             LOG.log(System.Logger.Level.WARNING, problem);
@@ -182,57 +176,59 @@ public final class BaseBackup {
             }
         }
         replacement.abandon("the base backup did not finish");
-        return problem;
+        return CloneObstacles.of(problem);
     }
 
     /// Checks that the source accepts a base backup, before the old data is deleted.
     ///
-    /// @return null if it can start or there is no data to lose, otherwise the reason
-    @Nullable String refusal(ServerAddress source, ProgramOptions options)
+    /// @return empty if the backup can start, or if there is no data to lose
+    Optional<Finding> checkSource(ServerAddress source, ProgramOptions options)
             throws IOException, InterruptedException {
         String missing = binaries.missing("pg_basebackup");
         if (missing != null || data.isEmpty()) {
-            return missing;
+            return CloneObstacles.of(missing);
         }
 
-        String problem = null;
+        Optional<Finding> problem = Optional.empty();
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             if (attempt > 1) {
                 Wait.pause(SHORT_PAUSE);
             }
             // Check capacity first: the WAL sender of the trial connection would be counted.
-            problem = lacking(source, options);
-            if (problem == null) {
-                problem = connect(source, options);
+            problem = checkCapacity(source, options);
+            if (problem.isEmpty()) {
+                problem = checkConnection(source, options);
             }
-            if (problem == null) {
-                return null;
+            if (problem.isEmpty()) {
+                return problem;
             }
         }
-        return problem + UNCHANGED;
+        return problem.map(CloneObstacles::dataUnchanged);
     }
 
     /// Tests the connection with `pg_basebackup` itself: it connects with all its options and then
     /// fails on a target directory that is not empty. Before PostgreSQL 11 it checks the directory
     /// first.
-    private @Nullable String connect(ServerAddress source, ProgramOptions options)
+    private Optional<Finding> checkConnection(ServerAddress source, ProgramOptions options)
             throws IOException, InterruptedException {
         try (ToolLogin login =
-                logins.forTool(source, settings.get().replication, settings.get().database)) {
+                logins.forTool(
+                        source, instance.settings().replication, instance.settings().database)) {
             Command command =
                     Command.of(arguments(login.directory(), login.conninfo(), options))
                             .with(login.environment())
                             .with("LC_ALL", "C");
             CommandResult result = runner.run(command, ANSWER_MAX);
-            return result.err().contains("exists but is not empty")
-                    ? null
-                    : result.problem("base backup of " + source.urlForm());
+            if (result.err().contains("exists but is not empty")) {
+                return Optional.empty();
+            }
+            return CloneObstacles.of(result.problem("base backup of " + source.urlForm()));
         }
     }
 
     /// Checks that the source has two free WAL senders (one for the WAL stream), and a free slot or
     /// this member's slot to retain the WAL. The local server's WAL sender counts as free.
-    private @Nullable String lacking(ServerAddress source, ProgramOptions options) {
+    private Optional<Finding> checkCapacity(ServerAddress source, ProgramOptions options) {
         boolean ownSlot =
                 data.version().atLeast(100_000) && !options.has("no-slot") && !options.has("slot");
         String query =
@@ -247,23 +243,25 @@ public final class BaseBackup {
                                 + " (SELECT count(*) FROM pg_replication_slots)"
                                 + " AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = %s AND restart_lsn IS NOT NULL)"
                                 + " THEN 'max_replication_slots' END)",
-                        Sql.literal(settings.get().name.value()),
+                        Sql.literal(instance.settings().name.value()),
                         ownSlot ? 1 : 0,
-                        Sql.literal(SlotNames.of(settings.get().name)));
+                        Sql.literal(SlotNames.of(instance.settings().name)));
         try (RemoteSession connection = logins.openForRepair(logins.asRewind(source))) {
             String lacking = connection.one(query);
-            return lacking == null || lacking.isEmpty()
-                    ? null
-                    : source.urlForm()
+            if (lacking == null || lacking.isEmpty()) {
+                return Optional.empty();
+            }
+            return CloneObstacles.of(
+                    source.urlForm()
                             + " has no capacity for a base backup: increase "
                             + lacking
-                            + " on it, or release unused WAL senders or slots";
+                            + " on it, or release unused WAL senders or slots");
         } catch (SQLException e) {
             LOG.log(
                     System.Logger.Level.INFO,
                     "Could not check the free WAL senders and slots of the source server: {0}",
                     Sql.problem(e));
-            return null;
+            return Optional.empty();
         }
     }
 
@@ -275,7 +273,8 @@ public final class BaseBackup {
             TaskProgress progress)
             throws IOException, InterruptedException {
         try (ToolLogin login =
-                logins.forTool(source, settings.get().replication, settings.get().database)) {
+                logins.forTool(
+                        source, instance.settings().replication, instance.settings().database)) {
             Command command =
                     Command.of(arguments(Path.of("."), login.conninfo(), options))
                             .plus(more)
@@ -328,14 +327,14 @@ public final class BaseBackup {
     }
 
     /// Converts the progress output of `pg_basebackup` to percent done, rate and remaining time.
-    public static final class Meter {
+    static final class Meter {
         private final TaskProgress progress;
         private long firstKilobytes = -1;
         private long firstNanos;
         private long loggedTenths;
         private String last = "";
 
-        public Meter(TaskProgress progress) {
+        Meter(TaskProgress progress) {
             this.progress = progress;
         }
 
@@ -357,7 +356,7 @@ public final class BaseBackup {
             }
         }
 
-        public @Nullable String sentence(String line, long nowNanos) {
+        @Nullable String sentence(String line, long nowNanos) {
             Matcher m = PROGRESS.matcher(line);
             if (!m.matches()) {
                 return null;

@@ -21,27 +21,39 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Finds what would make a replica method fail after the data has been deleted. Changes nothing.
-/// Each method returns the obstacle, or null. What cannot be examined is no obstacle.
+/// What cannot be examined is no obstacle.
 record CloneObstacles(ServerSettings settings, DataDirectory data) {
 
     private static final System.Logger LOG = System.getLogger(CloneObstacles.class.getName());
 
     private interface Check {
-        @Nullable Finding obstacle() throws IOException, SQLException;
+        Optional<Finding> obstacle() throws IOException, SQLException;
     }
 
-    static Finding obstacle(String message, String remedy) {
-        return AlarmCode.CLONE_FAILED.finding(message, remedy);
+    static Optional<Finding> obstacle(String message, String remedy) {
+        return Optional.of(AlarmCode.CLONE_FAILED.finding(message, remedy));
+    }
+
+    /// Returns the problem as a finding; empty if it is null. The text includes any remedy.
+    static Optional<Finding> of(@Nullable String problem) {
+        return Optional.ofNullable(problem).flatMap(text -> obstacle(text, ""));
+    }
+
+    /// Adds that the clone has given up before it deleted anything.
+    static Finding dataUnchanged(Finding finding) {
+        return AlarmCode.CLONE_FAILED.finding(
+                finding.text() + "; the existing data is unchanged", "");
     }
 
     /// Checks that the data can be deleted, and that the method needs nothing of it.
-    @Nullable Finding ofMember(ReplicaMethod method, List<UnusualFile> unusual) {
+    Optional<Finding> ofMember(ReplicaMethod method, List<UnusualFile> unusual) {
         if (method instanceof ReplicaMethod.CustomMethod custom && custom.keepData()) {
-            return null;
+            return Optional.empty();
         }
         for (UnusualFile file : unusual) {
             if (file.trait() == UnusualFile.Trait.LOCKED
@@ -62,13 +74,13 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
                         "mount it elsewhere");
             }
         }
-        return null;
+        return Optional.empty();
     }
 
     /// Without the file of its certificate, libpq logs in without one.
     ///
     /// @param needsCertificate whether the source refuses such a login
-    @Nullable Finding ofLogin(BooleanSupplier needsCertificate) {
+    Optional<Finding> ofLogin(BooleanSupplier needsCertificate) {
         Credentials role = settings.replication;
         Map<String, Path> lost = new HashMap<>(role.files());
         lost.values().removeIf(file -> data.nameOf(file) == null || !Files.exists(file));
@@ -89,10 +101,10 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
                         "pg_basebackup needs %s to log in, which would be deleted with the data"
                                 .formatted(lost.get(key)),
                         "move it, and change postgresql.authentication.replication." + key)
-                : null;
+                : Optional.empty();
     }
 
-    @Nullable Finding ofBaseBackup(
+    Optional<Finding> ofBaseBackup(
             BackupLayout layout, ProgramOptions options, SourceContent source) {
         for (Check check :
                 List.<Check>of(
@@ -101,8 +113,8 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
                         () -> ofServer(source, options),
                         () -> space(source))) {
             try {
-                Finding obstacle = check.obstacle();
-                if (obstacle != null) {
+                Optional<Finding> obstacle = check.obstacle();
+                if (obstacle.isPresent()) {
                     return obstacle;
                 }
             } catch (IOException | SQLException e) {
@@ -112,12 +124,12 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
                         Errors.text(e));
             }
         }
-        return null;
+        return Optional.empty();
     }
 
     /// `pg_basebackup` first creates the WAL and tablespace directories. It then fails on one that
     /// is no longer empty, or that the source sends as a part of its data directory.
-    private @Nullable Finding ofLayout(BackupLayout layout, SourceContent source) {
+    private Optional<Finding> ofLayout(BackupLayout layout, SourceContent source) {
         String remedy =
                 "give it another place with tablespace-mapping or waldir in postgresql.basebackup";
         for (Path directory : layout.outside()) {
@@ -141,7 +153,7 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
                 }
             }
         }
-        return null;
+        return Optional.empty();
     }
 
     private static boolean isSent(String name, SourceContent source) {
@@ -153,7 +165,7 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
         }
     }
 
-    private static @Nullable Finding ofTargets(BackupLayout layout) {
+    private static Optional<Finding> ofTargets(BackupLayout layout) {
         for (Path directory : layout.outside()) {
             Path existing = Mounts.nearestExisting(directory);
             boolean dangling = Files.isSymbolicLink(directory) && !Files.exists(directory);
@@ -163,10 +175,10 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
                         "create that directory for the agent's user");
             }
         }
-        return null;
+        return Optional.empty();
     }
 
-    private static @Nullable Finding ofServer(SourceContent source, ProgramOptions options)
+    private static Optional<Finding> ofServer(SourceContent source, ProgramOptions options)
             throws SQLException {
         for (String location : source.tablespaces().values()) {
             if (UnusualFile.isTooLong(location)) {
@@ -196,14 +208,14 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
                                         .one(
                                                 "SELECT pg_is_in_recovery() AND NOT full_page_writes FROM pg_control_checkpoint()"))
                 ? obstacle("the source is a standby, and full_page_writes is off", "turn it on")
-                : null;
+                : Optional.empty();
     }
 
     /// Counts only what is certain to be needed, and all that the deletion may free.
-    private @Nullable Finding space(SourceContent source) throws IOException, SQLException {
+    private Optional<Finding> space(SourceContent source) throws IOException, SQLException {
         long lacking = Mounts.shortage(data.root(), source.tableBytes());
         if (lacking == 0) {
-            return null;
+            return Optional.empty();
         }
         lacking -= FileTrees.size(data.root());
         for (Path target : data.links().values()) {
@@ -213,6 +225,6 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
                 ? obstacle(
                         "the source's tables do not fit into " + data.root(),
                         "free at least %s MB".formatted(Math.ceilDiv(lacking, 1 << 20)))
-                : null;
+                : Optional.empty();
     }
 }

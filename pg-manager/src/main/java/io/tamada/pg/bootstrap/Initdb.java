@@ -3,6 +3,7 @@ package io.tamada.pg.bootstrap;
 import static io.tamada.pg.settings.BootstrapSettings.CHECKSUMS;
 import static io.tamada.pg.settings.BootstrapSettings.NO_CHECKSUMS;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.data.DataReplacement;
 import io.tamada.pg.format.DataDirectory;
@@ -13,6 +14,7 @@ import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.ScratchDirectory;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.BootstrapSettings;
 import io.tamada.pg.settings.ServerSettings;
@@ -25,9 +27,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Runs `initdb`, without its unsafe defaults: `trust` rules, and no data checksums before
 /// PostgreSQL 18.
@@ -38,33 +40,35 @@ final class Initdb {
 
     private static final String MD5 = "md5";
 
+    private final CommandRunner runner;
     private final DataDirectory data;
     private final Binaries binaries;
-    private final CommandRunner runner;
     private final ConfigFiles files;
 
-    Initdb(DataDirectory data, Binaries binaries, CommandRunner runner, ConfigFiles files) {
-        this.data = data;
-        this.binaries = binaries;
+    Initdb(PgInstance instance, CommandRunner runner) {
         this.runner = runner;
-        this.files = files;
+        data = instance.data();
+        binaries = instance.binaries();
+        files = instance.files();
     }
 
-    /// Returns null on success, otherwise the reason.
-    @Nullable String run(ServerSettings settings, DataReplacement replacement)
+    /// Returns why it has failed; empty on success.
+    Optional<Finding> run(ServerSettings settings, DataReplacement replacement)
             throws IOException, InterruptedException {
         List<String> forbidden = settings.bootstrap.initdb().forbidden(FORBIDDEN);
         if (!forbidden.isEmpty()) {
-            return "bootstrap.initdb: options reserved for the agent are not allowed: "
-                    + String.join(", ", forbidden);
+            return NewCluster.failure(
+                    "bootstrap.initdb: options reserved for the agent are not allowed: "
+                            + String.join(", ", forbidden));
         }
         if (!Stream.of(settings.superuser, settings.replication, settings.rewind)
                 .allMatch(Pgpass::canHold)) {
-            return "postgresql.authentication: a user name or password contains a line break or a null character, which libpq's password file cannot hold; remove it";
+            return NewCluster.failure(
+                    "postgresql.authentication: a user name or password contains a line break or a null character, which libpq's password file cannot hold; remove it");
         }
         String missing = binaries.missing("initdb");
         if (missing != null) {
-            return missing;
+            return NewCluster.failure(missing);
         }
         Credentials superuser = settings.superuser;
         // The caller syncs the whole tree. Only the short option is the same in all versions.
@@ -95,10 +99,10 @@ final class Initdb {
         }
         if (!result.succeeded()) {
             replacement.abandon("initdb has failed");
-            return result.problem("initdb");
+            return NewCluster.failure(result.problem("initdb"));
         }
         writeRules(settings, method);
-        return null;
+        return Optional.empty();
     }
 
     /// `initdb` also takes from this method how passwords are stored. Before PostgreSQL 14 that is
@@ -114,7 +118,7 @@ final class Initdb {
     }
 
     private void writeRules(ServerSettings settings, String method) throws IOException {
-        if (NewData.hasOtherRules(settings)) {
+        if (NewCluster.hasOtherRules(settings)) {
             return;
         }
         boolean storesMd5 =

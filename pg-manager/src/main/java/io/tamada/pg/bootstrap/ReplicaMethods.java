@@ -14,10 +14,10 @@ import io.tamada.pg.login.Logins;
 import io.tamada.pg.login.ToolLogin;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.ProgramOptions;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ReplicaMethod;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
@@ -25,108 +25,112 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses and runs the replica creation methods.
-public final class ReplicaMethods {
+final class ReplicaMethods {
 
     private static final System.Logger LOG = System.getLogger(ReplicaMethods.class.getName());
     private static final String NO_SOURCE = "basebackup needs a running source";
 
-    private final Supplier<ServerSettings> settings;
+    private final PgInstance instance;
     private final DataStore store;
     private final Logins logins;
-    private final BaseBackup baseBackup;
     private final DataCreation creation;
+    private final BaseBackup baseBackup;
     private final DataDirectory data;
 
-    public ReplicaMethods(
-            Supplier<ServerSettings> settings,
+    ReplicaMethods(
+            PgInstance instance,
             DataStore store,
             Logins logins,
-            BaseBackup baseBackup,
-            DataCreation creation) {
-        this.settings = settings;
+            DataCreation creation,
+            BaseBackup baseBackup) {
+        this.instance = instance;
         this.store = store;
         this.logins = logins;
-        this.baseBackup = baseBackup;
         this.creation = creation;
-        data = store.directory();
+        this.baseBackup = baseBackup;
+        data = instance.data();
     }
 
     /// Returns null if the source is no running server.
     @Nullable ServerAddress address(Upstream source) {
-        return RecoverySettings.address(source, settings.get());
+        return RecoverySettings.address(source, instance.settings());
     }
 
-    /// Returns why the data should not be replaced; null if no problem was found.
-    @Nullable String refusal(Upstream source, boolean baseBackupOnly) throws InterruptedException {
+    /// Finds why the data should not be replaced. One method that could work is enough.
+    Optional<Finding> check(Upstream source, boolean baseBackupOnly) throws InterruptedException {
         List<ReplicaMethod> methods = methods(source, baseBackupOnly);
-        String refusal = ofFirst(source, methods);
-        if (refusal != null) {
+        Optional<Finding> refusal = checkFirstMethod(source, methods);
+        if (refusal.isPresent()) {
             return refusal;
         }
-        List<String> obstacles = new ArrayList<>();
+        List<Finding> obstacles = new ArrayList<>();
         for (ReplicaMethod method : methods) {
-            String obstacle = obstacle(address(source), method);
-            if (obstacle == null) {
-                return null;
+            Optional<Finding> obstacle = checkMethod(address(source), method);
+            if (obstacle.isEmpty()) {
+                return obstacle;
             }
-            obstacles.add(obstacle);
+            obstacles.add(obstacle.get());
         }
-        return obstacles.isEmpty() ? null : obstacles.getFirst();
+        return obstacles.stream().findFirst();
     }
 
-    /// Returns why a method would fail after the data has been deleted; null if no reason was
-    /// found, or there is no data to lose.
-    private @Nullable String obstacle(@Nullable ServerAddress address, ReplicaMethod method)
+    /// Finds why a method would fail after the data has been deleted. Without data there is nothing
+    /// to lose, and so nothing to check.
+    private Optional<Finding> checkMethod(@Nullable ServerAddress address, ReplicaMethod method)
             throws InterruptedException {
         if (!data.hasData()) {
-            return null;
+            return Optional.empty();
         }
         try {
-            Finding obstacle =
-                    new CloneObstacles(settings.get(), data).ofMember(method, UnusualFile.in(data));
-            if (obstacle == null
+            Optional<Finding> obstacle =
+                    new CloneObstacles(instance.settings(), data)
+                            .ofMember(method, UnusualFile.in(data));
+            if (obstacle.isEmpty()
                     && address != null
                     && method instanceof ReplicaMethod.BaseBackupMethod(var options)) {
                 obstacle =
                         baseBackup.obstacle(
                                 address, options, store.plan(Intent.Kind.CLONE).intent());
             }
-            return obstacle == null ? null : obstacle.text() + BaseBackup.UNCHANGED;
+            return obstacle.map(CloneObstacles::dataUnchanged);
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.INFO,
                     "Skipped a check before the clone: {0}",
                     e.toString());
-            return null;
+            return Optional.empty();
         }
     }
 
-    /// Returns why the first method is a base backup that would not begin.
-    private @Nullable String ofFirst(Upstream source, List<ReplicaMethod> methods)
+    /// If the first method is a base backup, finds why it would not begin.
+    private Optional<Finding> checkFirstMethod(Upstream source, List<ReplicaMethod> methods)
             throws InterruptedException {
         if (methods.isEmpty()
                 || !(methods.getFirst() instanceof ReplicaMethod.BaseBackupMethod(var options))) {
-            return null;
+            return Optional.empty();
         }
         ServerAddress address = address(source);
         if (address == null) {
-            return NO_SOURCE;
+            return CloneObstacles.of(NO_SOURCE);
         }
         try {
             Intent intent = store.plan(Intent.Kind.CLONE).intent();
             BackupLayout layout = baseBackup.layout(address, options, intent);
-            Finding mounted = layout.mountPoint(data.root());
-            String blocked =
-                    mounted != null ? mounted.text() : store.roomObstacle(layout.outside(), intent);
-            return blocked != null && data.hasData()
-                    ? blocked + BaseBackup.UNCHANGED
-                    : baseBackup.refusal(address, options);
+            Optional<Finding> mounted = layout.mountPoint(data.root());
+            Optional<Finding> blocked =
+                    mounted.isPresent()
+                            ? mounted
+                            : CloneObstacles.of(store.roomObstacle(layout.outside(), intent));
+            return blocked.isPresent() && data.hasData()
+                    ? blocked.map(CloneObstacles::dataUnchanged)
+                    : baseBackup.checkSource(address, options);
         } catch (IOException e) {
-            return "could not check whether the source accepts a base backup: " + e;
+            return CloneObstacles.of(
+                    "could not check whether the source accepts a base backup: " + e);
         }
     }
 
@@ -144,8 +148,8 @@ public final class ReplicaMethods {
 
     /// Fills the directory with the first method that succeeds.
     ///
-    /// @return null on success, otherwise the problems of all
-    @Nullable String fill(
+    /// @return the problems of all methods; empty on success
+    Optional<Finding> run(
             Upstream source,
             boolean baseBackupOnly,
             DataReplacement replacement,
@@ -154,20 +158,21 @@ public final class ReplicaMethods {
         ServerAddress address = address(source);
         List<String> problems = new ArrayList<>();
         for (ReplicaMethod method : methods(source, baseBackupOnly)) {
-            String problem = by(address, method, replacement, progress);
-            if (problem == null) {
-                return null;
+            Optional<Finding> failure = runMethod(address, method, replacement, progress);
+            if (failure.isEmpty()) {
+                return failure;
             }
+            String problem = failure.get().text();
             LOG.log(System.Logger.Level.WARNING, problem);
             problems.add(problem);
         }
-        return String.join("; ", problems);
+        return CloneObstacles.of(String.join("; ", problems));
     }
 
     private List<ReplicaMethod> methods(Upstream source, boolean baseBackupOnly) {
         ReplicaMethod basebackup =
                 Objects.requireNonNullElse(
-                        settings.get().namedMethods.get(ReplicaMethod.BASEBACKUP),
+                        instance.settings().namedMethods.get(ReplicaMethod.BASEBACKUP),
                         new ReplicaMethod.BaseBackupMethod(ProgramOptions.NONE));
         if (baseBackupOnly) {
             return List.of(basebackup);
@@ -177,44 +182,45 @@ public final class ReplicaMethods {
             return remote.createReplicaMethods().stream()
                     .map(name ->
                             Objects.requireNonNullElse(
-                                    settings.get().namedMethods.get(name), basebackup))
+                                    instance.settings().namedMethods.get(name), basebackup))
                     .toList();
         }
-        return settings.get().replicaMethods;
+        return instance.settings().replicaMethods;
     }
 
-    private @Nullable String by(
+    private Optional<Finding> runMethod(
             @Nullable ServerAddress address,
             ReplicaMethod method,
             DataReplacement replacement,
             TaskProgress progress)
             throws IOException, InterruptedException {
-        String obstacle = obstacle(address, method);
-        if (obstacle != null) {
+        Optional<Finding> obstacle = checkMethod(address, method);
+        if (obstacle.isPresent()) {
             return obstacle;
         }
         return switch (method) {
             case ReplicaMethod.BaseBackupMethod(var options) ->
                     address == null
-                            ? NO_SOURCE
+                            ? CloneObstacles.of(NO_SOURCE)
                             : baseBackup.run(address, options, replacement, progress);
             case ReplicaMethod.CustomMethod custom ->
-                    custom(address, custom, replacement, progress);
+                    runCustomMethod(address, custom, replacement, progress);
         };
     }
 
-    private @Nullable String custom(
+    private Optional<Finding> runCustomMethod(
             @Nullable ServerAddress address,
             ReplicaMethod.CustomMethod method,
             DataReplacement replacement,
             TaskProgress progress)
             throws IOException, InterruptedException {
         if (address == null && !method.noLeader()) {
-            return method.name() + " needs a running source (no_leader is not set)";
+            return CloneObstacles.of(
+                    method.name() + " needs a running source (no_leader is not set)");
         }
         if (method.keepData()) {
             replacement.startInPlace();
-            return runs(address, method, replacement, progress);
+            return runScript(address, method, replacement, progress);
         }
         List<Path> tablespaces =
                 address == null
@@ -224,8 +230,8 @@ public final class ReplicaMethods {
                                 .tablespaces();
         replacement.start(List.of(), tablespaces, "creating a replica with " + method.name());
         try {
-            String problem = runs(address, method, replacement, progress);
-            if (problem != null) {
+            Optional<Finding> problem = runScript(address, method, replacement, progress);
+            if (problem.isPresent()) {
                 replacement.abandon(method.name() + " did not finish");
             }
             return problem;
@@ -235,15 +241,16 @@ public final class ReplicaMethods {
         }
     }
 
-    private @Nullable String runs(
+    private Optional<Finding> runScript(
             @Nullable ServerAddress address,
             ReplicaMethod.CustomMethod method,
             DataReplacement replacement,
             TaskProgress progress)
             throws IOException, InterruptedException {
-        ServerAddress source = address == null ? settings.get().listen : address;
+        ServerAddress source = address == null ? instance.settings().listen : address;
         try (ToolLogin login =
-                logins.forScript(source, settings.get().replication, settings.get().database)) {
+                logins.forScript(
+                        source, instance.settings().replication, instance.settings().database)) {
             List<String> argv = new ArrayList<>(ShellWords.split(method.command()));
             argv.addAll(arguments(method, address == null ? "" : login.conninfo()));
             progress.detail(method.name());
@@ -257,25 +264,29 @@ public final class ReplicaMethods {
                 store.acceptCopy();
             }
             if (result.succeeded() && data.hasData()) {
-                return foreignResult(method);
+                return checkSystemIdentifier(method);
             }
-            return result.succeeded()
-                    ? "replica method "
-                            + method.name()
-                            + " did not create a database cluster in "
-                            + data.root()
-                    : result.problem("replica method " + method.name());
+            return CloneObstacles.of(
+                    result.succeeded()
+                            ? "replica method "
+                                    + method.name()
+                                    + " did not create a database cluster in "
+                                    + data.root()
+                            : result.problem("replica method " + method.name()));
         }
     }
 
     /// After a major upgrade or its rollback, the latest backup is one of another cluster.
-    private @Nullable String foreignResult(ReplicaMethod.CustomMethod method) throws IOException {
+    private Optional<Finding> checkSystemIdentifier(ReplicaMethod.CustomMethod method)
+            throws IOException {
         SystemId cluster = creation.cluster();
         SystemId found = data.systemId();
         return cluster == null || found == null || found.equals(cluster)
-                ? null
-                : "replica method %s restored another cluster (version %s, system identifier %s instead of %s): take a new backup"
-                        .formatted(method.name(), data.version().majorText(), found, cluster);
+                ? Optional.empty()
+                : CloneObstacles.of(
+                        "replica method %s restored another cluster (version %s, system identifier %s instead of %s): take a new backup"
+                                .formatted(
+                                        method.name(), data.version().majorText(), found, cluster));
     }
 
     private List<String> arguments(ReplicaMethod.CustomMethod method, String conninfo) {
@@ -292,7 +303,7 @@ public final class ReplicaMethods {
                     }
                 });
         if (!method.noParams()) {
-            result.add("--scope=" + settings.get().scope);
+            result.add("--scope=" + instance.settings().scope);
             result.add("--role=replica");
             result.add("--datadir=" + data.root());
             result.add("--connstring=" + conninfo);

@@ -1,12 +1,9 @@
 package io.tamada.pg.rewind;
 
-import io.tamada.ha.model.ControlData;
-import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.data.DataStore;
-import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
 import io.tamada.pg.internal.PostgresText;
@@ -15,56 +12,43 @@ import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.os.HostException;
 import io.tamada.pg.server.LockFiles;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRun;
-import io.tamada.pg.settings.Binaries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// Runs crash recovery in single-user mode, so that no client can connect.
-public final class CrashRecovery {
+final class CrashRecovery {
 
-    private static final Duration CONTROL_WAIT = Duration.ofSeconds(10);
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"");
 
+    private final PgInstance instance;
     private final DataStore store;
-    private final Programs programs;
-    private final Binaries binaries;
-    private final ControlFile control;
-    private final Postmaster postmaster;
-    private final ConfigFiles files;
     private final DataWriters writers;
     private final ServerRun run;
     private final DataDirectory data;
+    private final Programs programs;
+    private final Postmaster postmaster;
+    private final ConfigFiles files;
 
-    public CrashRecovery(
-            DataStore store,
-            Programs programs,
-            Binaries binaries,
-            ControlFile control,
-            Postmaster postmaster,
-            ConfigFiles files,
-            DataWriters writers,
-            ServerRun run) {
+    CrashRecovery(PgInstance instance, DataStore store, DataWriters writers, ServerRun run) {
+        this.instance = instance;
         this.store = store;
-        this.programs = programs;
-        this.binaries = binaries;
-        this.control = control;
-        this.postmaster = postmaster;
-        this.files = files;
         this.writers = writers;
         this.run = run;
-        data = store.directory();
+        data = instance.data();
+        programs = instance.programs();
+        postmaster = instance.postmaster();
+        files = instance.files();
     }
 
-    public TaskResult run() throws InterruptedException {
+    TaskResult run() throws InterruptedException {
         String obstacle = programs.obstacle();
         if (obstacle == null) {
             obstacle = store.state().startObstacle();
@@ -88,7 +72,7 @@ public final class CrashRecovery {
             List<String> argv =
                     new ArrayList<>(
                             List.of(
-                                    binaries.path("postgres"),
+                                    instance.binaries().path("postgres"),
                                     "--single",
                                     "-D",
                                     data.root().toString()));
@@ -129,31 +113,6 @@ public final class CrashRecovery {
         }
     }
 
-    /// Recovers a standby that was killed. `pg_rewind` requires a clean shutdown, and cannot
-    /// recover data that is marked as a standby.
-    ///
-    /// @return the failure; null on success
-    @Nullable TaskResult ofKilledStandby() throws InterruptedException {
-        ControlData read;
-        try {
-            read = control.read(CONTROL_WAIT);
-        } catch (IOException e) {
-            return new TaskResult.Failed(
-                    "could not examine the control file: " + Errors.text(e), true);
-        }
-        if (read == null || read.state() != ControlData.State.IN_ARCHIVE_RECOVERY) {
-            return null;
-        }
-        TaskResult recovered = run();
-        try {
-            files.markStandby(programs.version());
-        } catch (IOException e) {
-            return new TaskResult.Failed(
-                    "could not mark the data directory as a standby: " + e, true);
-        }
-        return recovered.succeeded() ? null : recovered;
-    }
-
     /// Returns the options of the last start as `-c name=value`. Recovery must not use lower
     /// limits.
     private List<String> lastOptions() throws IOException {
@@ -161,7 +120,7 @@ public final class CrashRecovery {
         return Files.exists(file) ? options(PostgresText.read(file).text()) : List.of();
     }
 
-    public static List<String> options(String opts) {
+    static List<String> options(String opts) {
         List<String> result = new ArrayList<>();
         Matcher m = QUOTED.matcher(opts);
         boolean afterC = false;

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Saves the WAL of the commits that a rewind or a clone is about to discard, and raises an alarm
 /// for as long as it keeps some that clients may have seen acknowledged.
-public final class DivergedWal {
+final class DivergedWal {
 
     private static final System.Logger LOG = System.getLogger(DivergedWal.class.getName());
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(10);
@@ -58,7 +59,7 @@ public final class DivergedWal {
     private final DataDirectory data;
     private final Job job;
 
-    public DivergedWal(
+    DivergedWal(
             Background background,
             Supplier<ServerSettings> settings,
             DataStore store,
@@ -74,20 +75,20 @@ public final class DivergedWal {
         job = background.job("saved-wal");
     }
 
-    /// Returns why a member with these settings has no place for the WAL; null if it has one.
-    public static @Nullable String obstacle(ServerSettings settings) {
+    /// Finds why a member with these settings has no place for the WAL.
+    static Optional<Finding> obstacle(ServerSettings settings) {
         return new SavedWal(settings, DataStore.of(settings, new Actions(() -> false))).obstacle();
     }
 
     /// See [io.tamada.ha.port.PostgresControl#expectStatus].
-    public void expect(ClusterStatus status) {
+    void expect(ClusterStatus status) {
         cluster = status;
     }
 
     /// Called after each probe. Returns immediately.
     ///
     /// @param own the lineage of the local data
-    public void update(Lineage own) {
+    void update(Lineage own) {
         lineage = own;
         job.poll(LOOK_EVERY, () -> findLost(new SavedWal(settings.get(), store)));
     }
@@ -102,7 +103,7 @@ public final class DivergedWal {
         lost = found;
     }
 
-    public List<Finding> problems() {
+    List<Finding> problems() {
         return lost.entrySet().stream()
                 .map(saved ->
                         ServerAlarms.COMMITS_LOST.finding(
@@ -122,7 +123,7 @@ public final class DivergedWal {
     ///   clone follows
     /// @return what was found; null if there is no WAL after a divergence point
     /// @throws IOException if acknowledged commits could be erased; the data must be kept then
-    public @Nullable String save(ServerAddress address, boolean diverged)
+    @Nullable String save(ServerAddress address, boolean diverged)
             throws IOException, InterruptedException {
         ControlFile.Read read = controlFile.readAll(CONTROL_WAIT);
         List<LostCommits.Wal> branches = branches(read);
@@ -275,7 +276,7 @@ public final class DivergedWal {
     }
 
     /// Does the same for a clone.
-    public void makeRoomForClone(ServerAddress address) {
+    void makeRoomForClone(ServerAddress address) {
         makeRoomFor(room(address, RepairSpace::expectedForClone));
     }
 

@@ -16,6 +16,7 @@ import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.rewind.WalComparison.Local;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerStatus;
@@ -33,44 +34,42 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reads what a [WalComparison] needs from the local data and from a primary.
-public final class DivergenceCheck {
+final class DivergenceCheck {
 
     private final DataStore store;
-    private final ControlFile controlFile;
-    private final Postmaster postmaster;
     private final KeptSession sql;
     private final OwnWal ownWal;
-    private final WalRecords wal;
     private final Logins logins;
     private final RewindSource source;
-    private final ComparisonLogin login;
     private final ServerRole role;
     private final DataDirectory data;
+    private final ControlFile controlFile;
+    private final Postmaster postmaster;
+    private final WalRecords wal;
+    private final ComparisonLogin login;
 
-    public DivergenceCheck(
+    DivergenceCheck(
+            PgInstance instance,
             DataStore store,
-            ControlFile controlFile,
-            Postmaster postmaster,
             KeptSession sql,
             OwnWal ownWal,
-            WalRecords wal,
             Logins logins,
             RewindSource source,
             ServerRole role) {
         this.store = store;
-        this.controlFile = controlFile;
-        this.postmaster = postmaster;
         this.sql = sql;
         this.ownWal = ownWal;
-        this.wal = wal;
         this.logins = logins;
         this.source = source;
         this.role = role;
+        data = instance.data();
+        controlFile = instance.control();
+        postmaster = instance.postmaster();
+        wal = instance.walRecords();
         login = new ComparisonLogin(source);
-        data = store.directory();
     }
 
-    public Divergence check(Upstream upstream, Deadline by) throws InterruptedException {
+    Divergence check(Upstream upstream, Deadline by) throws InterruptedException {
         ServerAddress address = source.address(upstream);
         if (address == null) {
             return new Divergence.Undecided("there is no source to compare with");

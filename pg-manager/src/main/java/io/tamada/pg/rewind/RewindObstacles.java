@@ -1,10 +1,12 @@
 package io.tamada.pg.rewind;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.UnusualFile;
 import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.os.Mounts;
+import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.source.RemoteWal;
 import io.tamada.pg.source.SourceContent;
 import io.tamada.pg.sql.RemoteSession;
@@ -19,10 +21,10 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Finds what would make `pg_rewind` fail after its first change. Its own `--dry-run` skips every
 /// write, and so finds none of what is wrong with the target.
@@ -32,13 +34,11 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
     private static final int NAMES_PER_QUERY = 200;
 
     private interface Check {
-        @Nullable String obstacle(RewindObstacles of) throws IOException, SQLException;
+        Optional<Finding> obstacle(RewindObstacles of) throws IOException, SQLException;
     }
 
-    /// Changes nothing. What cannot be examined is no obstacle.
-    ///
-    /// @return the obstacle and its remedy; null if none was found
-    static @Nullable String find(DataDirectory data, RewindSource source, ServerAddress address) {
+    /// Returns the first obstacle, and changes nothing. What cannot be examined is no obstacle.
+    static Optional<Finding> find(DataDirectory data, RewindSource source, ServerAddress address) {
         return first(
                 data,
                 source,
@@ -51,34 +51,39 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
                         RewindObstacles::space));
     }
 
-    /// The same for the free space alone, which shrinks when WAL is saved.
-    static @Nullable String ofSpace(
+    /// Checks only the free space, which shrinks when WAL is saved.
+    static Optional<Finding> ofSpace(
             DataDirectory data, RewindSource source, ServerAddress address) {
         return first(data, source, address, List.of(RewindObstacles::space));
     }
 
-    private static @Nullable String first(
+    private static Optional<Finding> first(
             DataDirectory data, RewindSource source, ServerAddress address, List<Check> checks) {
         try (RemoteSession session = source.asRewind(address, SourceContent.TIMEOUT)) {
             return new RewindObstacles(data, new SourceContent(session)).first(checks);
         } catch (SQLException e) {
             skipped(e);
-            return null;
+            return Optional.empty();
         }
     }
 
-    private @Nullable String first(List<Check> checks) {
+    private Optional<Finding> first(List<Check> checks) {
         for (Check check : checks) {
             try {
-                String obstacle = check.obstacle(this);
-                if (obstacle != null) {
+                Optional<Finding> obstacle = check.obstacle(this);
+                if (obstacle.isPresent()) {
                     return obstacle;
                 }
             } catch (IOException | UncheckedIOException | SQLException e) {
                 skipped(e);
             }
         }
-        return null;
+        return Optional.empty();
+    }
+
+    /// The message includes the remedy.
+    private static Optional<Finding> obstacle(String message) {
+        return Optional.of(ServerAlarms.REWIND_FAILED.finding(message, ""));
     }
 
     private static void skipped(Exception e) {
@@ -88,16 +93,17 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
     /// `pg_rewind` sees such a directory under two names, and fails when it creates or removes an
     /// entry for the second time. If the source has its own elsewhere, it deletes the tables, and
     /// succeeds.
-    private @Nullable String linkedInside() throws IOException, SQLException {
+    private Optional<Finding> linkedInside() throws IOException, SQLException {
         for (Path target : data.links().values()) {
             String name = data.nameOf(target);
             if (name != null && !hasSameEntries(name)) {
-                return "pg_rewind would damage "
-                        + target
-                        + ", because it is inside the data directory: move it elsewhere, and change its link";
+                return obstacle(
+                        "pg_rewind would damage "
+                                + target
+                                + ", because it is inside the data directory: move it elsewhere, and change its link");
             }
         }
-        return null;
+        return Optional.empty();
     }
 
     /// A file that only the source has does no harm.
@@ -130,7 +136,7 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
     }
 
     /// `pg_rewind` links to the source's location, and creates only what is below it.
-    private @Nullable String newTablespace() throws IOException, SQLException {
+    private Optional<Finding> newTablespace() throws IOException, SQLException {
         String version = "PG_" + data.version().majorText() + "_";
         for (Map.Entry<String, String> tablespace : source.tablespaces().entrySet()) {
             Path location = Path.of(tablespace.getValue());
@@ -141,19 +147,21 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
             }
             String problem = "the source has a new tablespace in " + location;
             if (data.nameOf(location) != null) {
-                return problem + ", and pg_rewind cannot create one inside the data directory";
+                return obstacle(
+                        problem + ", and pg_rewind cannot create one inside the data directory");
             }
             if (!Files.isDirectory(location)
                     || !Files.isWritable(location)
                     || !DataDirectory.names(location, name -> name.startsWith(version)).isEmpty()) {
-                return problem + ": provide an empty, writable directory there on this host";
+                return obstacle(
+                        problem + ": provide an empty, writable directory there on this host");
             }
         }
-        return null;
+        return Optional.empty();
     }
 
     /// Read-only files are left to [ReadOnlyFiles].
-    private @Nullable String ofTarget() throws IOException, SQLException {
+    private Optional<Finding> ofTarget() throws IOException, SQLException {
         for (UnusualFile file : UnusualFile.in(data)) {
             String problem =
                     switch (file.trait()) {
@@ -174,18 +182,20 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
                         case UNREADABLE, LOCKED -> null;
                     };
             if (problem != null) {
-                return "pg_rewind would fail, because %s %s: move it out of the data directory"
-                        .formatted(file.path(), problem);
+                return obstacle(
+                        "pg_rewind would fail, because %s %s: move it out of the data directory"
+                                .formatted(file.path(), problem));
             }
         }
         for (Path point : Mounts.below(data.root())) {
             if (!source.has(data.root().relativize(point).toString())) {
-                return "pg_rewind cannot remove the mount point "
-                        + point
-                        + ", which the source lacks: unmount it";
+                return obstacle(
+                        "pg_rewind cannot remove the mount point "
+                                + point
+                                + ", which the source lacks: unmount it");
             }
         }
-        return null;
+        return Optional.empty();
     }
 
     private boolean hasSameNames(UnusualFile directory) throws IOException, SQLException {
@@ -193,35 +203,40 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
                 .equals(Set.copyOf(source.entries(directory.name())));
     }
 
-    private @Nullable String ofSource() throws SQLException {
+    private Optional<Finding> ofSource() throws SQLException {
         // Earlier versions do not open an empty file.
         if (source.session().major() >= 15
                 && source.entries(".").stream()
                         .anyMatch(name -> name.matches("\\.s\\.PGSQL\\.\\d+"))) {
-            return "pg_rewind cannot copy the socket in the source's data directory: change its unix_socket_directories";
+            return obstacle(
+                    "pg_rewind cannot copy the socket in the source's data directory: change its unix_socket_directories");
         }
         String unreadable = source.unreadable();
-        return unreadable == null
-                ? null
-                : "the source cannot read all of its data directory (%s): remove that file there, or change its owner"
-                        .formatted(unreadable);
+        if (unreadable == null) {
+            return Optional.empty();
+        }
+        return obstacle(
+                "the source cannot read all of its data directory (%s): remove that file there, or change its owner"
+                        .formatted(unreadable));
     }
 
     /// Counts only what is certain to be needed, and all that the rewind may free.
-    private @Nullable String space() throws IOException, SQLException {
+    private Optional<Finding> space() throws IOException, SQLException {
         Path wal = data.walDirectory();
         long newWal = RepairSpace.newWal(data, Set.copyOf(RemoteWal.names(source.session())));
         if (Mounts.shortage(wal, newWal) == 0) {
             // This spares most rewinds the measuring of every table file.
-            return null;
+            return Optional.empty();
         }
         long lacking =
                 Mounts.shortage(
                         wal, RepairSpace.on(wal, data, source).leastForRewind(otherFiles()));
-        return lacking > 0
-                ? "the source's WAL does not fit into %s: free at least %s MB"
-                        .formatted(wal, Math.ceilDiv(lacking, 1 << 20))
-                : null;
+        if (lacking <= 0) {
+            return Optional.empty();
+        }
+        return obstacle(
+                "the source's WAL does not fit into %s: free at least %s MB"
+                        .formatted(wal, Math.ceilDiv(lacking, 1 << 20)));
     }
 
     /// Returns the size of all that is on the WAL's volume, except the WAL and the default

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The server with which the local data is compared, and from which it is rewound.
-public final class RewindSource {
+final class RewindSource {
 
     private static final System.Logger LOG = System.getLogger(RewindSource.class.getName());
 
@@ -25,7 +25,7 @@ public final class RewindSource {
     private final Logins logins;
     private final SourceCheck sources;
 
-    public RewindSource(Supplier<ServerSettings> settings, Logins logins, SourceCheck sources) {
+    RewindSource(Supplier<ServerSettings> settings, Logins logins, SourceCheck sources) {
         this.settings = settings;
         this.logins = logins;
         this.sources = sources;

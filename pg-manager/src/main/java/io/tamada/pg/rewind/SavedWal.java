@@ -1,5 +1,6 @@
 package io.tamada.pg.rewind;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.action.Action;
@@ -11,6 +12,7 @@ import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.os.OwnUser;
 import io.tamada.pg.os.TreeFlush;
+import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,10 +25,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The directories with the WAL of commits that a rewind or a clone has discarded.
 ///
@@ -167,13 +169,13 @@ final class SavedWal {
         return directory.resolve(file.getFileName());
     }
 
-    /// Returns why not even one segment could be saved; null if it could. Changes nothing.
-    @Nullable String obstacle() {
+    /// Finds why not even one segment could be saved. Changes nothing.
+    Optional<Finding> obstacle() {
         try {
             var _ = places().write(place -> check(place, data.segmentSize() + RESERVE_BYTES));
-            return null;
+            return Optional.empty();
         } catch (IOException e) {
-            return Errors.text(e);
+            return Optional.of(ServerAlarms.REWIND_FAILED.finding(Errors.text(e), ""));
         }
     }
 

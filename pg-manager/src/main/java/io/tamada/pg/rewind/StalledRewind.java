@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives up a `pg_rewind` that has outlived its task, and waits for a source that has frozen. The
 /// kernel of such a host still answers the keepalives, so the program would wait forever.
-public final class StalledRewind {
+final class StalledRewind {
 
     private static final Duration IDLE = Duration.ofSeconds(3);
     private static final Duration SAMPLE = Duration.ofMillis(1100);
@@ -26,7 +26,7 @@ public final class StalledRewind {
     private final RewindSource source;
     private final ServerRole role;
 
-    public StalledRewind(
+    StalledRewind(
             TimeSource time, OrphanedProcesses orphans, RewindSource source, ServerRole role) {
         this.time = time;
         this.orphans = orphans;
@@ -36,13 +36,13 @@ public final class StalledRewind {
 
     /// Data that could not be compared is started without an upstream, so the leader is the server
     /// with which that was last tried.
-    public void endBeforeStart() throws InterruptedException {
+    void endBeforeStart() throws InterruptedException {
         end(role.lastCompared());
     }
 
     /// Killing it may cost the data. So another server must lead by now, the program must be idle,
     /// and its own source must not respond.
-    public void end(Upstream leader) throws InterruptedException {
+    void end(Upstream leader) throws InterruptedException {
         ServerAddress wanted = source.address(leader);
         List<OsProcess> programs = wanted == null ? List.of() : orphans.all();
         ServerAddress used = sourceOf(programs);

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the end of a stopped primary's WAL. Its control file does not show that after a crash, and
 /// a recovery writes past it.
-public record StoppedWal(ControlFile control, DataDirectory data) {
+record StoppedWal(ControlFile control, DataDirectory data) {
 
     /// See [io.tamada.ha.port.PostgresControl#endOfWal]. The disk may hang, so another thread
     /// reads.
-    public @Nullable Lsn end(Deadline by) throws InterruptedException {
+    @Nullable Lsn end(Deadline by) throws InterruptedException {
         FutureTask<@Nullable Lsn> reading = new FutureTask<>(() -> read(by));
         PlatformThreads.start("wal-end", reading);
         try {

@@ -1,5 +1,7 @@
 package io.tamada.pg.task;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Upstream;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.data.DataState;
@@ -9,10 +11,10 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.login.Logins;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -21,12 +23,12 @@ import io.tamada.pg.timeline.LeaderHistory;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Protects a point-in-time recovery that was prepared outside the agent. A standby has no recovery
 /// target, and replay past a target cannot be undone.
-public final class PreparedRecovery {
+final class PreparedRecovery {
 
     private static final List<String> TARGETS =
             List.of(
@@ -36,62 +38,60 @@ public final class PreparedRecovery {
                     "recovery_target_time",
                     "recovery_target_xid");
 
-    private final Supplier<ServerSettings> settings;
-    private final DataDirectory data;
-    private final ControlFile control;
-    private final ConfigFiles files;
-    private final Programs programs;
+    private final PgInstance instance;
     private final DataStore store;
     private final Logins logins;
     private final SourceCheck sources;
     private final ServerRole role;
+    private final DataDirectory data;
+    private final ControlFile control;
+    private final ConfigFiles files;
+    private final Programs programs;
 
-    public PreparedRecovery(
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            ControlFile control,
-            ConfigFiles files,
-            Programs programs,
+    PreparedRecovery(
+            PgInstance instance,
             DataStore store,
             Logins logins,
             SourceCheck sources,
             ServerRole role) {
-        this.settings = settings;
-        this.data = data;
-        this.control = control;
-        this.files = files;
-        this.programs = programs;
+        this.instance = instance;
         this.store = store;
         this.logins = logins;
         this.sources = sources;
         this.role = role;
+        data = instance.data();
+        control = instance.control();
+        files = instance.files();
+        programs = instance.programs();
     }
 
     /// Playbooks restore every member to the target, and promote one. The others then have nothing
     /// left to protect, and get the history of the new timeline in place of their target.
     ///
-    /// @return null if the data may start as a standby, otherwise the problem and its remedy
-    @Nullable String release(Upstream upstream) throws IOException, InterruptedException {
+    /// @return why the data must not start as a standby
+    Optional<Finding> release(Upstream upstream) throws IOException, InterruptedException {
         String target = target();
         if (target == null) {
-            return null;
+            return Optional.empty();
         }
         String unknown = "";
         // A standby starts without an upstream while the comparison with a leader is open.
         Upstream source = upstream.isNone() ? role.lastCompared() : upstream;
         try {
             if (isOnLaterTimeline(source, upstream.isNone())) {
-                LeaderHistory.fetch(settings.get(), data, control, logins, source);
-                return null;
+                LeaderHistory.fetch(instance.settings(), data, control, logins, source);
+                return Optional.empty();
             }
         } catch (SQLException e) {
             unknown = "; the leader's timeline is unknown: " + Sql.problem(e);
         }
-        return "the data is prepared for a point-in-time recovery ("
-                + target
-                + "), and has no leader on a later timeline to follow: finish that recovery with pg_ctl,"
-                + " or remove the target to start it as a standby"
-                + unknown;
+        String problem =
+                "the data is prepared for a point-in-time recovery ("
+                        + target
+                        + "), and has no leader on a later timeline to follow: finish that recovery with pg_ctl,"
+                        + " or remove the target to start it as a standby"
+                        + unknown;
+        return Optional.of(AlarmCode.START_FAILED.finding(problem, ""));
     }
 
     /// Returns the setting that names the target; null if no such recovery is prepared.
@@ -119,7 +119,7 @@ public final class PreparedRecovery {
     /// @param asPrimary whether the source must show that it still leads
     private boolean isOnLaterTimeline(Upstream source, boolean asPrimary)
             throws IOException, SQLException, InterruptedException {
-        ServerAddress address = RecoverySettings.address(source, settings.get());
+        ServerAddress address = RecoverySettings.address(source, instance.settings());
         ControlFile.Read own = control.readAll(Binaries.QUICK);
         if (address == null || own == null) {
             return false;

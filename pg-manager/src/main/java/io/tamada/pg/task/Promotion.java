@@ -3,6 +3,7 @@ package io.tamada.pg.task;
 import io.tamada.ha.dcs.HeldLease;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Timeline;
+import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
@@ -19,6 +20,7 @@ import io.tamada.pg.os.Signal;
 import io.tamada.pg.os.Wait;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.ClosedStandby;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
@@ -33,94 +35,89 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/// Promotes a standby to primary on a new timeline.
-public final class Promotion {
+/// Promotes a standby to primary on a new timeline, as `pg_ctl promote --wait` does. The policy
+/// orders the [PromotionCheckpoint] afterwards.
+final class Promotion {
 
     private static final String LEASE_LOST = "lost the leader lease: not promoted";
     private static final Duration POLL = Duration.ofMillis(5);
     private static final Duration REPLAY_POLL = Duration.ofMillis(100);
 
+    private final PgInstance instance;
+    private final KeptSession sql;
+    private final Archive archive;
+    private final Configuration configuration;
+    private final TargetTimeline target;
+    private final ClosedStandby closed;
+    private final TaskScripts scripts;
+    private final ServerRole role;
+    private final Changes changes;
+    private final ReplayBlockers blockers;
+    private final ServerRestart restart;
     private final TimeSource time;
-    private final Job configuring;
     private final DataDirectory data;
     private final Postmaster postmaster;
-    private final KeptSession sql;
-    private final ClosedStandby closed;
-    private final ServerRole role;
-    private final Configuration configuration;
-    private final Changes changes;
-    private final TargetTimeline target;
-    private final Archive archive;
-    private final TaskScripts scripts;
-    private final ReplayBlockers blockers;
+    private final Job configuring;
 
-    /// Restarts the standby without an upstream.
-    @FunctionalInterface
-    public interface Restart {
-        TaskResult run() throws InterruptedException;
-    }
-
-    public Promotion(
+    Promotion(
+            PgInstance instance,
             Background background,
-            DataDirectory data,
-            Postmaster postmaster,
             KeptSession sql,
-            ClosedStandby closed,
-            ServerRole role,
-            Configuration configuration,
-            Changes changes,
-            TargetTimeline target,
             Archive archive,
+            Configuration configuration,
+            TargetTimeline target,
+            ClosedStandby closed,
             TaskScripts scripts,
-            ReplayBlockers blockers) {
-        this.data = data;
-        this.postmaster = postmaster;
+            ServerRole role,
+            Changes changes,
+            ReplayBlockers blockers,
+            ServerRestart restart) {
+        this.instance = instance;
         this.sql = sql;
-        this.closed = closed;
-        this.role = role;
-        this.configuration = configuration;
-        this.changes = changes;
-        this.target = target;
         this.archive = archive;
+        this.configuration = configuration;
+        this.target = target;
+        this.closed = closed;
         this.scripts = scripts;
+        this.role = role;
+        this.changes = changes;
         this.blockers = blockers;
-        time = background.time();
+        this.restart = restart;
+        time = instance.time();
+        data = instance.data();
+        postmaster = instance.postmaster();
         configuring = background.job("configure-primary");
     }
 
     /// The timeout of the task limits how long recovery may make no progress.
-    public TaskResult promote(PostgresTask.Promote task, TaskProgress progress, Restart restart)
+    TaskResult promote(PostgresTask.Promote task, TaskProgress progress, long fence)
             throws InterruptedException {
-
-        String failure = scripts.prePromote(progress);
-        if (failure != null) {
-            return new TaskResult.Failed(failure + ": not promoted", false);
+        // Step 1: run the script pre_promote, which may forbid the promotion.
+        String refusal = scripts.prePromote(progress);
+        if (refusal != null) {
+            return new TaskResult.Failed(refusal + ": not promoted", false);
         }
-
-        try (PromotionWait wait = archive.beginPromotion(closed)) {
-            if (!inRecovery()) {
-                return promoted();
+        try (PromotionWait archiveWait = archive.beginPromotion(closed)) {
+            if (!isInRecovery()) {
+                return becomePrimary();
             }
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
             ResentSegment.complete(data);
-            wait.skip(task.skipped());
-            if (!joinOrLeaveOut(task.skipped(), wait, restart)) {
+            archiveWait.skip(task.skipped());
+            if (!chooseTimeline(task.skipped(), archiveWait, progress, fence)) {
                 return new TaskResult.Failed(
                         "could not restart the standby on its own timeline: not promoted", true);
             }
-            wait.open();
-            TaskResult.Failed refused = order(task.lease());
-            if (refused != null) {
-                return refused;
+            archiveWait.open();
+            TaskResult signaled = signalPromotion(task.lease());
+            if (!signaled.succeeded()) {
+                return signaled;
             }
-            if (!data.version().atLeast(130_000)) {
-                resumeReplay();
-            }
-            return awaitWritable(wait, task.timeout());
+            resumePausedReplay();
+            return awaitEndOfRecovery(archiveWait, task.timeout());
         } catch (IOException e) {
             return new TaskResult.Failed("could not write the files for the promotion: " + e, true);
         } catch (SQLException e) {
@@ -132,17 +129,21 @@ public final class Promotion {
         }
     }
 
-    /// Lets a standby reach the later timelines of lost primaries through the archive. If it
-    /// cannot, restarts it on its own timeline, on which it would also replay the WAL that they
-    /// abandoned.
+    // Step 2: choose the timeline from which the new one forks.
+
+    /// Lost primaries may have begun later timelines, and the standby gets time to reach them
+    /// through the archive. If it cannot, it is restarted on its own timeline, on which it also
+    /// replays the WAL that they abandoned.
     ///
     /// @return false if that restart has failed
-    private boolean joinOrLeaveOut(List<Timeline> later, PromotionWait wait, Restart restart)
+    private boolean chooseTimeline(
+            List<Timeline> later, PromotionWait archiveWait, TaskProgress progress, long fence)
             throws SQLException, InterruptedException {
         try {
             while (target.pinForPromotion(later)) {
-                if (!wait.mayDeliver()) {
-                    return restart.run().succeeded();
+                if (!archiveWait.mayDeliver()) {
+                    Duration timeout = instance.settings().startTimeout;
+                    return restart.restart(Upstream.none(), timeout, progress, fence).succeeded();
                 }
                 Wait.pause(REPLAY_POLL);
             }
@@ -152,22 +153,12 @@ public final class Promotion {
         }
     }
 
-    /// Before PostgreSQL 13, a server with paused replay ignores the promote request.
-    private void resumeReplay() {
-        String resume = data.version().atLeast(100_000) ? "pg_wal" : "pg_xlog";
-        try {
-            sql.execute("SELECT " + resume + "_replay_resume()");
-        } catch (SQLException e) {
-            // Recovery has already ended.
-        }
-    }
+    // Step 3: create the signal file, and signal the postmaster.
 
-    /// Creates the signal file and signals the server, as `pg_ctl promote` does.
-    ///
     /// The server may find the file without the signal, so the lease is checked before the file is
     /// created. It is checked again afterwards, because a write to a hung disk may outlast the
     /// lease.
-    private TaskResult.@Nullable Failed order(HeldLease lease) throws IOException {
+    private TaskResult signalPromotion(HeldLease lease) throws IOException {
         Path file = data.file("promote");
         if (!lease.isHeldNow()) {
             return new TaskResult.Failed(LEASE_LOST, false);
@@ -176,90 +167,107 @@ public final class Promotion {
         Files.write(file, new byte[0]);
         boolean held = lease.isHeldNow();
         if (held && postmaster.signal(Signal.USR1)) {
-            return null;
+            return TaskResult.success();
         }
         Files.deleteIfExists(file);
-        // Not a final refusal, which tells the policy that the server never had the request.
+        // The server may have seen the file. A final failure would tell the policy that it has not.
         return new TaskResult.Failed(
                 held ? "PostgreSQL is not running: not promoted" : LEASE_LOST, true);
     }
 
-    /// A promote request cannot be withdrawn. If the task is cancelled, the server is stopped
-    /// before it accepts writes.
-    private TaskResult awaitWritable(PromotionWait wait, Duration timeout)
+    /// Before PostgreSQL 13, a server with paused replay ignores the promote request.
+    private void resumePausedReplay() {
+        if (data.version().atLeast(130_000)) {
+            return;
+        }
+        String prefix = data.version().atLeast(100_000) ? "pg_wal" : "pg_xlog";
+        try {
+            sql.execute("SELECT " + prefix + "_replay_resume()");
+        } catch (SQLException e) {
+            // Recovery has already ended.
+        }
+    }
+
+    // Step 4: wait until recovery has ended.
+
+    /// A promote request cannot be withdrawn. If the task is cancelled, the server is therefore
+    /// stopped before it accepts writes.
+    private TaskResult awaitEndOfRecovery(PromotionWait archiveWait, Duration timeout)
             throws IOException, SQLException, InterruptedException {
-        boolean wanted = false;
+        boolean keepRunning = false;
         try {
             configuration.changeRole(MemberRole.PROMOTED);
             ProgressMeter meter =
                     ProgressMeter.ofWork(time, () -> ServerProcesses.startup(postmaster));
             Deadline conflicts = Deadline.after(time, BlockerPlan.AT_PROMOTION);
-            while (inRecovery()) {
-                wait.enforce();
+            while (isInRecovery()) {
+                archiveWait.enforce();
                 if (conflicts.hasPassed() && data.version().atLeast(100_000)) {
-                    endConflicts();
+                    terminateConflictingSessions();
                     conflicts = Deadline.after(time, BlockerPlan.INTERVAL);
                 }
                 if (meter.hasStalledFor(timeout)) {
-                    wanted = true;
+                    keepRunning = true;
                     return new TaskResult.Failed(
                             "promotion timed out: PostgreSQL is still in recovery", true);
                 }
                 Wait.pause(POLL);
             }
-            wanted = true;
-            return promoted();
+            keepRunning = true;
+            return becomePrimary();
         } catch (IOException | SQLException e) {
-            wanted = !Thread.currentThread().isInterrupted();
+            keepRunning = !Thread.currentThread().isInterrupted();
             throw e;
         } finally {
-            if (!wanted) {
+            if (!keepRunning) {
                 postmaster.quit();
             }
         }
     }
 
-    private TaskResult promoted() {
-        if (configuration.refusesConsumers()) {
-            // After a failure, the next probe has the files rewritten.
-            boolean _ = postmaster.signal(Signal.HUP);
-        }
-        role.becomesPrimary();
-        configuration.changeRole(MemberRole.PRIMARY);
-        changes.notifyListeners();
-        // Apply role-specific configuration in the background, so that clients need not wait.
-        configuring.request(() -> {
-            archive.afterPromotion();
-            configuration.catchUp();
-        });
-        return TaskResult.success();
-    }
-
-    private boolean inRecovery() throws SQLException {
+    private boolean isInRecovery() throws SQLException {
         try {
             return !"f".equals(sql.one("SELECT pg_is_in_recovery()"));
         } catch (SQLException e) {
-            if (refusesQueries(e)) {
+            if (isClosedStandby(e)) {
                 return true;
             }
             throw e;
         }
     }
 
-    private void endConflicts() throws SQLException, InterruptedException {
+    private void terminateConflictingSessions() throws SQLException, InterruptedException {
         try {
             boolean _ = blockers.end();
         } catch (SQLException e) {
-            if (!refusesQueries(e)) {
+            if (!isClosedStandby(e)) {
                 throw e;
             }
         }
     }
 
-    /// A [io.tamada.pg.server.ClosedStandby] accepts its first connection as a primary. A server
-    /// that shuts down gives the same error.
-    private boolean refusesQueries(SQLException e) {
+    /// A [ClosedStandby] refuses all connections until it is a primary. A server that shuts down
+    /// gives the same error, so `postmaster.pid` must tell them apart.
+    private boolean isClosedStandby(SQLException e) {
         Postmaster.Running running = Sql.isStarting(e) ? postmaster.find() : null;
         return running != null && !running.file().status().equals("stopping");
+    }
+
+    // Step 5: record the new role, and apply the settings of a primary.
+
+    private TaskResult becomePrimary() {
+        if (configuration.refusesConsumers()) {
+            // If this reload fails, the next probe has the files rewritten.
+            boolean _ = postmaster.signal(Signal.HUP);
+        }
+        role.becomesPrimary();
+        configuration.changeRole(MemberRole.PRIMARY);
+        changes.notifyListeners();
+        // The rest runs in the background, so that clients need not wait for it.
+        configuring.request(() -> {
+            archive.afterPromotion();
+            configuration.catchUp();
+        });
+        return TaskResult.success();
     }
 }

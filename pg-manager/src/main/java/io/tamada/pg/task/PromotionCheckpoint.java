@@ -19,7 +19,7 @@ import java.util.List;
 
 /// Runs the checkpoint after a promotion, which `pg_rewind` on the other members waits for. At most
 /// one runs at a time.
-public final class PromotionCheckpoint {
+final class PromotionCheckpoint {
 
     private static final System.Logger LOG = System.getLogger(PromotionCheckpoint.class.getName());
 
@@ -37,7 +37,7 @@ public final class PromotionCheckpoint {
     private final KeptSession sql;
     private volatile boolean stalled;
 
-    public PromotionCheckpoint(
+    PromotionCheckpoint(
             Background background,
             Postmaster postmaster,
             Logins logins,
@@ -52,7 +52,7 @@ public final class PromotionCheckpoint {
     }
 
     /// Returns immediately.
-    public void start() {
+    void start() {
         job.poll(Duration.ZERO, this::run);
     }
 
@@ -84,7 +84,7 @@ public final class PromotionCheckpoint {
         }
     }
 
-    public List<Finding> problems() {
+    List<Finding> problems() {
         return stalled
                 ? List.of(
                         ServerAlarms.CHECKPOINT_STALLED.finding(
@@ -93,7 +93,7 @@ public final class PromotionCheckpoint {
                 : List.of();
     }
 
-    public void close() {
+    void close() {
         job.interrupt();
     }
 }

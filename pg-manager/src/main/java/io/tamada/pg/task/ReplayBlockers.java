@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// `pg_locks` shows who holds a lock, and the next WAL record shows which snapshots are too old.
 ///
 /// Not thread-safe.
-public final class ReplayBlockers {
+final class ReplayBlockers {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
@@ -62,7 +62,7 @@ public final class ReplayBlockers {
     /// The PIDs of the sessions that were last told to end.
     private List<String> ending = List.of();
 
-    public ReplayBlockers(
+    ReplayBlockers(
             TimeSource time,
             DataDirectory data,
             Postmaster postmaster,

@@ -13,7 +13,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /// Lets a standby's replay go on after a pause or a conflict with queries.
-public final class ReplayRelease {
+final class ReplayRelease {
     /// The policy repeats its order for as long as commits wait.
     private static final Duration ORDER_LASTS = Duration.ofSeconds(10);
 
@@ -25,7 +25,7 @@ public final class ReplayRelease {
     private final KeptSession sql;
     private final ReplayBlockers blockers;
 
-    public ReplayRelease(Background background, KeptSession sql, ReplayBlockers blockers) {
+    ReplayRelease(Background background, KeptSession sql, ReplayBlockers blockers) {
         this.sql = sql;
         time = background.time();
         job = background.job("replay-blockers");
@@ -33,7 +33,7 @@ public final class ReplayRelease {
     }
 
     /// Ends the sessions that are in the way in the background.
-    public OrderResult resume() {
+    OrderResult resume() {
         try {
             boolean blocked = "t".equals(sql.one("SELECT " + ConflictingQueries.EXIST));
             sql.execute("SELECT pg_wal_replay_resume()");

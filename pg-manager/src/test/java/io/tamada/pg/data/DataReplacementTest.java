@@ -249,7 +249,8 @@ class DataReplacementTest {
         link("pg_tblspc/16384", "space");
         Intent intent = site().store.plan(Intent.Kind.CLONE).intent();
         BackupLayout layout = new BackupLayout(null, List.of(folder.resolve("space")), List.of());
-        assertThat(layout.obstacle(site().data.root(), intent)).contains("PG_17_202406281");
+        assertThat(layout.obstacle(site().data.root(), intent).orElseThrow().text())
+                .contains("PG_17_202406281");
 
         start(Intent.Kind.CLONE);
 
@@ -298,7 +299,9 @@ class DataReplacementTest {
 
         assertThat(
                         new BackupLayout(null, List.of(), List.of())
-                                .obstacle(site().data.root(), intent))
+                                .obstacle(site().data.root(), intent)
+                                .orElseThrow()
+                                .text())
                 .contains("lost+found");
         assertThat(found).exists();
         assertThat(version).doesNotExist();

@@ -6,7 +6,6 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.TestServer;
-import io.tamada.pg.rewind.CrashRecovery;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -31,14 +30,6 @@ class FoundDataTest {
 
             server.succeed(new PostgresTask.CrashRecovery());
         }
-    }
-
-    @Test
-    void theOptionsOfDebiansStartAreRead() {
-        assertThat(
-                        CrashRecovery.options(
-                                "postgres \"-D\" \"/data\" \"-c\" \"config_file=/etc/a-b.conf\""))
-                .containsExactly("-c", "config_file=/etc/a-b.conf");
     }
 
     @Test

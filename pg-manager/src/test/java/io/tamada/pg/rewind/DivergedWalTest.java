@@ -356,9 +356,10 @@ class DivergedWalTest {
     @Test
     void nothingIsDiscardedUntilThereIsAPlace() throws IOException {
         loseACommit();
-        assertThat(DivergedWal.obstacle(one.site().settings)).isNull();
+        assertThat(DivergedWal.obstacle(one.site().settings)).isEmpty();
         blockEveryPlace();
-        assertThat(DivergedWal.obstacle(one.site().settings)).contains("not writable");
+        assertThat(DivergedWal.obstacle(one.site().settings).orElseThrow().text())
+                .contains("not writable");
         for (PostgresTask task : List.of(rewind(), reinit())) {
             assertThat(one.run(task))
                     .isInstanceOfSatisfying(
