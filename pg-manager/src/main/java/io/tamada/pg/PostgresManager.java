@@ -152,9 +152,9 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public Optional<Boolean> isServerOutdated() {
-        Optional<Path> configured = Optional.ofNullable(parts.binaries.find("postgres"));
+        Optional<Path> configured = Optional.ofNullable(parts.instance.binaries().find("postgres"));
         return Optional.of(
-                RunningPostmaster.of(parts.data.root())
+                RunningPostmaster.of(parts.instance.data().root())
                         .filter(server -> server.isOutdated(configured))
                         .isPresent());
     }
@@ -167,7 +167,7 @@ public final class PostgresManager implements PostgresControl {
     public RecordStorage newRecordStorage() {
         ServerSettings server = settings.get();
         return new RecordFile(
-                parts.data.root(),
+                parts.instance.data().root(),
                 server.scope,
                 server.name(),
                 PostgresSettings.hasUnfinishedBootstrap(server));
@@ -189,10 +189,10 @@ public final class PostgresManager implements PostgresControl {
     ///
     /// @return null if it can run, otherwise the problem and its remedy
     public @Nullable String problem() throws InterruptedException {
-        if (ServerRecord.isRunning(parts.data.root())) {
+        if (ServerRecord.isRunning(parts.instance.data().root())) {
             return null;
         }
-        String obstacle = parts.programs.obstacle();
+        String obstacle = parts.instance.programs().obstacle();
         return obstacle != null ? obstacle : parts.store.fillObstacle();
     }
 
@@ -279,7 +279,7 @@ public final class PostgresManager implements PostgresControl {
     /// @return the pause before the next run
     private Duration maintainFiles() throws InterruptedException {
         if (!parts.dataProbe.isDetached()) {
-            ServerLog.bound(ServerLog.file(settings.get(), parts.data));
+            ServerLog.bound(ServerLog.file(settings.get(), parts.instance.data()));
             parts.lineage.save();
             parts.hostFaults.checkPrograms(parts.runner);
             parts.configuration.recheck();
@@ -346,7 +346,7 @@ public final class PostgresManager implements PostgresControl {
     /// configuration.
     @Override
     public boolean wasNeverManaged() {
-        return parts.data.hasData() && !parts.files.areManaged();
+        return parts.instance.data().hasData() && !parts.instance.files().areManaged();
     }
 
     /// Whether the server rejected the superuser's name or password in the last [#look].

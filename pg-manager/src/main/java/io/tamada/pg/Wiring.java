@@ -6,28 +6,11 @@ import io.tamada.pg.action.Actions;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.bootstrap.Bootstrap;
 import io.tamada.pg.config.Configuration;
-import io.tamada.pg.config.file.AutoConf;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.data.DataCreation;
 import io.tamada.pg.data.DataStore;
-import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.Programs;
-import io.tamada.pg.health.ClosedStandbyProbe;
-import io.tamada.pg.health.ConnectionCheck;
 import io.tamada.pg.health.DataProbe;
-import io.tamada.pg.health.HealthWatch;
 import io.tamada.pg.health.LastUpstream;
-import io.tamada.pg.health.LocalWal;
-import io.tamada.pg.health.MissingWalDetector;
 import io.tamada.pg.health.Probes;
-import io.tamada.pg.health.ServerAnswers;
-import io.tamada.pg.health.ServerChecks;
-import io.tamada.pg.health.ServerStateProbe;
-import io.tamada.pg.health.StandbyTimeline;
-import io.tamada.pg.health.StandbyWatch;
-import io.tamada.pg.health.StoppedProbe;
-import io.tamada.pg.health.StorageProbe;
 import io.tamada.pg.hooks.Callbacks;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.login.Logins;
@@ -46,12 +29,10 @@ import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PgInstance;
-import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.PublishedAddress;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRun;
 import io.tamada.pg.server.TaskProblems;
-import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
@@ -63,8 +44,8 @@ import io.tamada.pg.timeline.TargetTimeline;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/// Creates the components of a [PostgresManager], and gives each its collaborators. Only the
-/// manager knows this class.
+/// Connects the entry classes of the packages, each of which builds its own internals. Only the
+/// [PostgresManager] knows this class.
 final class Wiring {
 
     // What the manager calls.
@@ -76,6 +57,7 @@ final class Wiring {
     final HostFaults hostFaults = new HostFaults();
     final Actions actions = new Actions(() -> ordered.cluster().paused());
     final Changes changes = new Changes();
+    final CommandRunner runner = new CommandRunner();
     final RoleCallbacks callbacks = new RoleCallbacks(this::runCallback);
 
     /// With its own runner, because the commands of the server's count as the progress of a task.
@@ -83,15 +65,12 @@ final class Wiring {
 
     final Background background;
     final PgInstance instance;
-    final DataDirectory data;
-    final ConfigFiles files;
-    final Programs programs;
     final Logins logins;
     final SourceCheck sources;
     final LastUpstream lastUpstream;
     final DataStore store;
-    final ControlFile control;
     final OriginFile origin;
+    final LocalLineage lineage;
     final PublishedAddress address;
     final Archive archive;
     final TargetTimeline target;
@@ -106,62 +85,29 @@ final class Wiring {
     final Tasks tasks;
 
     // What only the components share.
-    private final TimeSource time;
     private final EffectiveSettings settings;
-    final CommandRunner runner = new CommandRunner();
     private final KeptSession session = new KeptSession(this::openSession);
-    private final FileState fileState = new FileState();
-    private final Fences fences = new Fences();
-    final Binaries binaries;
-    private final Postmaster postmaster;
-    private final DataWriters writers;
-    private final OrphanedProcesses orphans;
-    private final AutoConf autoConf;
-    private final Checkpointer checkpointer;
-    private final ClosedStandby closed;
-    private final OwnWal ownWal;
-    final LocalLineage lineage;
-    private final StorageProbe storage;
 
     Wiring(EffectiveSettings settings, TimeSource time) {
         this.settings = settings;
-        this.time = time;
         background = new Background(time);
         instance = new PgInstance(settings, ordered::cluster, time, runner);
-        data = instance.data();
-        writers = new DataWriters(data.root(), runner);
-        binaries = instance.binaries();
-        control = instance.control();
-        postmaster = instance.postmaster();
-        files = instance.files();
-        autoConf = new AutoConf(data);
-        programs = instance.programs();
+        DataWriters writers = new DataWriters(instance.data().root(), runner);
+        FileState fileState = new FileState();
+        Fences fences = new Fences();
         logins = new Logins(instance, runner);
         sources = new SourceCheck(settings, logins);
-        lastUpstream = new LastUpstream(settings, data, files, control, logins, sources);
-        checkpointer = new Checkpointer(instance, session);
-        ownWal = new OwnWal(instance);
-        closed = new ClosedStandby(instance, session);
-        orphans = new OrphanedProcesses(instance, writers, actions);
+        lastUpstream = new LastUpstream(instance, logins, sources);
+        Checkpointer checkpointer = new Checkpointer(instance, session);
+        OwnWal ownWal = new OwnWal(instance);
+        ClosedStandby closed = new ClosedStandby(instance, session);
+        OrphanedProcesses orphans = new OrphanedProcesses(instance, writers, actions);
         store = new DataStore(instance, writers, orphans, actions, creation);
         origin = new OriginFile(background, instance);
         lineage = new LocalLineage(instance);
         address = new PublishedAddress(instance);
 
-        archive =
-                new Archive(
-                        background,
-                        settings,
-                        data,
-                        control,
-                        postmaster,
-                        files,
-                        programs,
-                        runner,
-                        logins,
-                        ordered,
-                        role,
-                        actions);
+        archive = new Archive(background, instance, runner, logins, role, actions);
         target = new TargetTimeline(background, instance, closed, archive::fetchHistory);
         configuration =
                 new Configuration(
@@ -180,10 +126,7 @@ final class Wiring {
         replication =
                 new Replication(
                         background,
-                        settings,
-                        data,
-                        control,
-                        programs,
+                        instance,
                         logins,
                         session,
                         checkpointer,
@@ -193,7 +136,26 @@ final class Wiring {
                         configuration,
                         callbacks,
                         actions);
-        probes = probes();
+        probes =
+                new Probes(
+                        background,
+                        instance,
+                        runner,
+                        session,
+                        logins,
+                        store,
+                        creation,
+                        checkpointer,
+                        closed,
+                        ownWal,
+                        target,
+                        configuration::editedFiles,
+                        replication,
+                        role,
+                        run,
+                        fileState,
+                        hostFaults,
+                        changes);
         server =
                 new ServerControl(
                         instance,
@@ -251,12 +213,12 @@ final class Wiring {
                         callbacks,
                         role,
                         run);
-        fencing = new Fencing(postmaster, fences, run, role, callbacks);
+        fencing = new Fencing(instance.postmaster(), fences, run, role, callbacks);
         orders =
                 new Orders(
                         settings,
                         store,
-                        postmaster,
+                        instance.postmaster(),
                         creation,
                         configuration,
                         replication,
@@ -264,81 +226,17 @@ final class Wiring {
                         target,
                         server,
                         scripts);
-        tasks = new Tasks(postmaster, orphans, fences, server, rejoin, bootstrap, replication);
-        storage =
-                new StorageProbe(
-                        background,
-                        creation,
-                        data,
-                        postmaster::checkedFault,
-                        changes::notifyListeners);
-        dataProbe =
-                new DataProbe(time, settings, store, postmaster, ordered, origin, lineage, storage);
-    }
-
-    private Probes probes() {
-        MissingWalDetector walDetector =
-                new MissingWalDetector(
-                        background,
-                        settings,
-                        data,
-                        files,
-                        control,
-                        logins,
-                        new LocalWal(data, files, postmaster, session),
-                        changes);
-        ServerAnswers answers =
-                new ServerAnswers(
-                        settings,
-                        data,
-                        files,
-                        autoConf,
-                        checkpointer,
-                        ownWal,
-                        new StandbyTimeline(data, logins),
-                        ordered,
-                        role,
-                        fileState,
-                        changes,
+        tasks =
+                new Tasks(
+                        instance.postmaster(),
+                        orphans,
+                        fences,
+                        server,
+                        rejoin,
+                        bootstrap,
                         replication);
-        StoppedProbe stopped = new StoppedProbe(data, control, postmaster, store, run, hostFaults);
-        return new Probes(
-                time,
-                data,
-                control,
-                session,
-                ordered,
-                target,
-                new ServerStateProbe(
-                        time,
-                        data,
-                        control,
-                        postmaster,
-                        session,
-                        creation,
-                        run,
-                        role,
-                        changes,
-                        stopped,
-                        answers,
-                        walDetector),
-                answers,
-                new ClosedStandbyProbe(
-                        time, data, files, programs, postmaster, closed, creation, role, fileState),
-                walDetector,
-                new HealthWatch(
-                        time,
-                        data,
-                        postmaster,
-                        session,
-                        runner,
-                        creation,
-                        ordered,
-                        walDetector,
-                        new ConnectionCheck(background, postmaster, logins, session, changes)),
-                new StandbyWatch(background, session, changes),
-                new ServerChecks(
-                        background, settings, files, logins, session, configuration::editedFiles));
+
+        dataProbe = new DataProbe(background, instance, store, creation, origin, lineage, changes);
     }
 
     private Connection openSession(Sql.Replication kind) throws SQLException {
@@ -355,7 +253,7 @@ final class Wiring {
         configuration.close();
         archive.close();
 
-        storage.close();
+        dataProbe.close();
         changes.close();
         server.close();
         session.close();

@@ -6,12 +6,9 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.action.Actions;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.Programs;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
@@ -22,25 +19,21 @@ import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.server.OrderedSettings;
-import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.PgVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that the agent does with the WAL archive. Thread-safe.
 public final class Archive implements AutoCloseable {
 
-    private final ControlFile control;
-    private final OrderedSettings ordered;
+    private final PgInstance instance;
     private final ArchiveCommands commands;
     private final ArchivedHistory history;
     private final UnmarkedSegments unmarked;
@@ -50,7 +43,6 @@ public final class Archive implements AutoCloseable {
     private final ArchiveRequests requests;
     private final RestoreScript script;
     private final IncompleteSegments incomplete;
-    private final TimeSource time;
     private final Job marking;
 
     /// The start of the last primary whose unmarked segments were looked for.
@@ -67,41 +59,22 @@ public final class Archive implements AutoCloseable {
     /// @param runner the server's, whose commands count as the progress of a task
     public Archive(
             Background background,
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            ControlFile control,
-            Postmaster postmaster,
-            ConfigFiles files,
-            Programs programs,
+            PgInstance instance,
             CommandRunner runner,
             Logins logins,
-            OrderedSettings ordered,
             ServerRole role,
             Actions actions) {
-        time = background.time();
+        this.instance = instance;
         marking = background.job(JobKind.UNMARKED_SEGMENTS);
-        this.control = control;
-        this.ordered = ordered;
-        commands = new ArchiveCommands(settings, data, files, programs, runner, null);
-        history = new ArchivedHistory(background, data, control, commands);
-        unmarked = new UnmarkedSegments(settings, data, control, commands);
-        delivery =
-                new Delivery(
-                        background,
-                        settings,
-                        data,
-                        control,
-                        postmaster,
-                        commands,
-                        ordered,
-                        actions);
-        check = new ArchiveCheck(background, settings, data, commands);
-        supply = new ArchiveSupply(background, data, commands);
-        script = new RestoreScript(data, postmaster, actions);
-        requests =
-                new ArchiveRequests(
-                        background, settings, data, script, commands, logins, ordered, role);
-        incomplete = new IncompleteSegments(data);
+        commands = new ArchiveCommands(instance, runner, null);
+        history = new ArchivedHistory(background, instance, commands);
+        unmarked = new UnmarkedSegments(instance, commands);
+        delivery = new Delivery(background, instance, commands, actions);
+        check = new ArchiveCheck(background, instance, commands);
+        supply = new ArchiveSupply(background, instance.data(), commands);
+        script = new RestoreScript(instance.data(), instance.postmaster(), actions);
+        requests = new ArchiveRequests(background, instance, script, commands, logins, role);
+        incomplete = new IncompleteSegments(instance.data());
     }
 
     // Each cycle. These return immediately.
@@ -114,7 +87,7 @@ public final class Archive implements AutoCloseable {
             LocalPostgres asked, LocalPostgres seen, @Nullable TimelineHistory own) {
         supply.update(asked);
         history.update(seen);
-        check.update(seen, own, ordered.cluster());
+        check.update(seen, own, instance.clusterSettings());
     }
 
     /// Watches a standby's requests, and delivers the WAL that is left from a change of roles.
@@ -173,7 +146,8 @@ public final class Archive implements AutoCloseable {
     public PromotionWait beginPromotion(ClosedStandby standby) {
         boolean reads = !commands.restoreCommand().isBlank();
         history.refresh();
-        return new PromotionWait(time, standby, requests, script, history, incomplete, reads, need);
+        return new PromotionWait(
+                instance.time(), standby, requests, script, history, incomplete, reads, need);
     }
 
     public void afterPromotion() {
@@ -207,7 +181,7 @@ public final class Archive implements AutoCloseable {
     /// @return null on success or if archiving is off, otherwise the reason
     public @Nullable String deliverShutdownCheckpoint(StandbyMark mark)
             throws IOException, InterruptedException {
-        return commands.archiveShutdownCheckpoint(control, mark);
+        return commands.archiveShutdownCheckpoint(instance.control(), mark);
     }
 
     /// Runs a task while nothing is delivered in the background.

@@ -7,13 +7,11 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,7 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Has a primary ask the archive for what other servers have done to it: a lost predecessor leaves
@@ -42,10 +39,8 @@ final class ArchiveCheck {
     /// Each switch costs the download of a segment after every promotion and start of the agent.
     private static final int SWITCHES_MAX = 8;
 
-    private final Supplier<ServerSettings> settings;
-    private final DataDirectory data;
+    private final PgInstance instance;
     private final ArchiveCommands commands;
-    private final TimeSource time;
     private final Job job;
     private volatile @Nullable Search search;
 
@@ -53,15 +48,9 @@ final class ArchiveCheck {
     private record Subject(
             TimelineHistory history, Timeline current, int confirmed, String command) {}
 
-    ArchiveCheck(
-            Background background,
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            ArchiveCommands commands) {
-        this.settings = settings;
-        this.data = data;
+    ArchiveCheck(Background background, PgInstance instance, ArchiveCommands commands) {
+        this.instance = instance;
         this.commands = commands;
-        time = background.time();
         job = background.job(JobKind.ARCHIVE_CHECK);
     }
 
@@ -72,7 +61,7 @@ final class ArchiveCheck {
             return;
         }
         Timeline current = seen.timeline();
-        String command = RecoverySettings.restoreCommand(settings.get(), cluster);
+        String command = RecoverySettings.restoreCommand(instance.settings(), cluster);
         if (!(seen instanceof LocalPostgres.Primary)
                 || current == null
                 || history == null
@@ -102,7 +91,7 @@ final class ArchiveCheck {
         private Set<String> holes = Set.of();
         private List<Finding> lasting = List.of();
         private Duration backoff = SOON;
-        private Deadline holesDue = Deadline.after(time, SOON);
+        private Deadline holesDue = Deadline.after(instance.time(), SOON);
 
         private volatile List<Finding> problems = List.of();
 
@@ -113,7 +102,7 @@ final class ArchiveCheck {
         void run() throws IOException, InterruptedException {
             try {
                 if (holesDue.hasPassed()) {
-                    holesDue = Deadline.after(time, backoff);
+                    holesDue = Deadline.after(instance.time(), backoff);
                     backoff = Collections.min(List.of(backoff.multipliedBy(2), BACKOFF_MAX));
                     Set<String> before = holes;
                     holes = findHoles();
@@ -128,15 +117,15 @@ final class ArchiveCheck {
                 }
                 problems = List.copyOf(found);
             } finally {
-                holesDue = holes.isEmpty() ? holesDue : Deadline.after(time, SOON);
+                holesDue = holes.isEmpty() ? holesDue : Deadline.after(instance.time(), SOON);
                 job.dueWithin(holesDue.remaining());
             }
         }
 
         private Set<String> findHoles() throws IOException, InterruptedException {
-            long size = data.segmentSize();
+            long size = instance.data().segmentSize();
             if (size == 0) {
-                throw new IOException("no WAL segment in " + data.walDirectory());
+                throw new IOException("no WAL segment in " + instance.data().walDirectory());
             }
             Set<String> found = new TreeSet<>();
             for (SwitchFiles files :

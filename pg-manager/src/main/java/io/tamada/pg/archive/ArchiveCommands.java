@@ -2,25 +2,22 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.config.file.RestoreGate;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.Programs;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.ScratchDirectory;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.settings.Binaries;
-import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,32 +30,22 @@ final class ArchiveCommands {
 
     private static final System.Logger LOG = System.getLogger(ArchiveCommands.class.getName());
 
-    private final Supplier<ServerSettings> settings;
+    private final PgInstance instance;
     private final DataDirectory data;
-    private final ConfigFiles files;
-    private final Programs programs;
     private final CommandRunner runner;
 
     /// Null for `pg_ctl_timeout`, which suits a caller that something waits for.
     private final @Nullable Duration archiveTimeout;
 
-    ArchiveCommands(
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            ConfigFiles files,
-            Programs programs,
-            CommandRunner runner,
-            @Nullable Duration archiveTimeout) {
-        this.settings = settings;
-        this.data = data;
-        this.files = files;
-        this.programs = programs;
+    ArchiveCommands(PgInstance instance, CommandRunner runner, @Nullable Duration archiveTimeout) {
+        this.instance = instance;
+        data = instance.data();
         this.runner = runner;
         this.archiveTimeout = archiveTimeout;
     }
 
     ArchiveCommands with(CommandRunner other, @Nullable Duration timeout) {
-        return new ArchiveCommands(settings, data, files, programs, other, timeout);
+        return new ArchiveCommands(instance, other, timeout);
     }
 
     /// Archives all WAL up to the shutdown checkpoint of the stopped server. PostgreSQL does not
@@ -73,7 +60,9 @@ final class ArchiveCommands {
         }
         String command = command();
         if (command.isEmpty()) {
-            return programs.configured(files.conf(), "archive_library").isEmpty()
+            return instance.programs()
+                            .configured(instance.files().conf(), "archive_library")
+                            .isEmpty()
                     ? null
                     : "the agent cannot run archive_library";
         }
@@ -103,7 +92,9 @@ final class ArchiveCommands {
 
     /// Whether the server's own archiver also runs in a standby.
     boolean isAlways() throws IOException, InterruptedException {
-        return programs.configured(files.conf(), "archive_mode").equals("always");
+        return instance.programs()
+                .configured(instance.files().conf(), "archive_mode")
+                .equals("always");
     }
 
     private boolean isOn() throws IOException, InterruptedException {
@@ -127,9 +118,9 @@ final class ArchiveCommands {
 
     /// A standby's files may have a value for its role that discards WAL.
     private String asPrimary(String name) throws IOException, InterruptedException {
-        String value = settings.get().parameterOfPrimary(name);
+        String value = instance.settings().parameterOfPrimary(name);
         if (value == null) {
-            return programs.configured(files.conf(), name);
+            return instance.programs().configured(instance.files().conf(), name);
         }
         return name.equals("archive_mode")
                 ? Values.bool(value).map(on -> on ? "on" : "off").orElse(value)
@@ -180,7 +171,7 @@ final class ArchiveCommands {
                 runner.runInSession(
                         ServerShell.command(
                                 data, command, String.valueOf(file.getFileName()), file, log()),
-                        archiveTimeout != null ? archiveTimeout : settings.get().startTimeout);
+                        archiveTimeout != null ? archiveTimeout : instance.settings().startTimeout);
         if (result.exitCode() == CommandResult.TIMED_OUT || result.exitCode() > 128) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -194,12 +185,12 @@ final class ArchiveCommands {
     }
 
     private Path log() {
-        return ServerLog.file(settings.get(), data);
+        return ServerLog.file(instance.settings(), data);
     }
 
     /// Returns the `restore_command` of the standby; empty if it has none.
     String restoreCommand() {
-        return files.writtenRecoverySetting(RestoreGate.SETTING);
+        return instance.files().writtenRecoverySetting(RestoreGate.SETTING);
     }
 
     /// Returns the command that restores a segment into the WAL directory.
@@ -213,7 +204,7 @@ final class ArchiveCommands {
     }
 
     CommandResult ask(String command, String name) throws IOException, InterruptedException {
-        return tryRestore(data, command, name, settings.get().startTimeout);
+        return tryRestore(data, command, name, instance.settings().startTimeout);
     }
 
     /// Restores a file to a temporary directory, and deletes it. A command that leaves no file has

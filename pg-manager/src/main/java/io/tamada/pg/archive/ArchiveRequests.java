@@ -4,7 +4,6 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.archive.ArchivePlan.Step;
 import io.tamada.pg.config.file.RestoreGate;
 import io.tamada.pg.format.DataDirectory;
@@ -14,10 +13,9 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
@@ -27,21 +25,18 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Watches the requests of a standby that does not stream, and gives up those that the
 /// [ArchivePlan] names.
 final class ArchiveRequests {
 
-    private final Supplier<ServerSettings> settings;
+    private final PgInstance instance;
     private final DataDirectory data;
     private final RestoreScript script;
     private final ArchiveCommands commands;
     private final Logins logins;
-    private final OrderedSettings ordered;
     private final ServerRole role;
-    private final TimeSource time;
     private final Job job;
     private final Job updating;
     private final Job probing;
@@ -55,21 +50,17 @@ final class ArchiveRequests {
 
     ArchiveRequests(
             Background background,
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
+            PgInstance instance,
             RestoreScript script,
             ArchiveCommands commands,
             Logins logins,
-            OrderedSettings ordered,
             ServerRole role) {
-        this.settings = settings;
-        this.data = data;
+        this.instance = instance;
+        data = instance.data();
         this.script = script;
         this.commands = commands;
         this.logins = logins;
-        this.ordered = ordered;
         this.role = role;
-        time = background.time();
         job = background.job(JobKind.ARCHIVE_REQUESTS);
         updating = background.job(JobKind.RESTORE_SCRIPT);
         probing = background.job(JobKind.UPSTREAM_ALIVE);
@@ -98,7 +89,7 @@ final class ArchiveRequests {
     ArchivePlan.Promotion beginPromotion(ArchiveNeed need, Duration latency) {
         deciding.lock();
         try {
-            return plan.beginPromotion(need, latency, time.nanos());
+            return plan.beginPromotion(need, latency, instance.time().nanos());
         } finally {
             deciding.unlock();
         }
@@ -109,7 +100,7 @@ final class ArchiveRequests {
     }
 
     private @Nullable Duration check() throws IOException {
-        if (!plan.watches(upstream() != null, time.nanos())
+        if (!plan.watches(upstream() != null, instance.time().nanos())
                 || !script.hasServer()
                 || !data.hasStandbySignal()
                 || commands.restoreCommand().isEmpty()) {
@@ -119,14 +110,15 @@ final class ArchiveRequests {
         if (run != null) {
             deciding.lock();
             try {
-                if (plan.next(request(run), standby(), time.nanos()) instanceof Step.GiveUp step) {
+                if (plan.next(request(run), standby(), instance.time().nanos())
+                        instanceof Step.GiveUp step) {
                     script.giveUp(run, step);
                 }
             } finally {
                 deciding.unlock();
             }
         }
-        return plan.interval(time.nanos());
+        return plan.interval(instance.time().nanos());
     }
 
     private ArchivePlan.Request request(RestoreScript.Run run) throws IOException {
@@ -139,7 +131,7 @@ final class ArchiveRequests {
 
     private ArchivePlan.Standby standby() {
         ServerAddress upstream = upstream();
-        boolean paused = ordered.cluster().paused();
+        boolean paused = instance.clusterSettings().paused();
         return new ArchivePlan.Standby(
                 paused,
                 upstream != null,
@@ -150,7 +142,7 @@ final class ArchiveRequests {
 
     private @Nullable ServerAddress upstream() {
         Upstream upstream = role.upstream();
-        return upstream == null ? null : RecoverySettings.address(upstream, settings.get());
+        return upstream == null ? null : RecoverySettings.address(upstream, instance.settings());
     }
 
     /// Whether the upstream has just accepted a replication connection. Returns immediately.
@@ -163,7 +155,7 @@ final class ArchiveRequests {
                 () -> {
                     try {
                         logins.open(logins.replication(upstream)).close();
-                        upstreamAliveUntil = Deadline.after(time, RequestLimit.TURN);
+                        upstreamAliveUntil = Deadline.after(instance.time(), RequestLimit.TURN);
                         plan.upstreamTried(true);
                     } catch (SQLException _) {
                         upstreamAliveUntil = null;

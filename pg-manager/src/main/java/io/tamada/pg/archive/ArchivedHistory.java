@@ -4,9 +4,6 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.internal.SideFile;
@@ -14,6 +11,7 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,11 +27,9 @@ final class ArchivedHistory {
 
     private static final Duration INTERVAL = JobKind.ARCHIVE_TIMELINES.interval();
 
-    private final DataDirectory data;
-    private final ControlFile control;
+    private final PgInstance instance;
     private final ArchiveCommands commands;
     private final HistoryFiles local;
-    private final TimeSource time;
     private final Job job;
 
     /// The standby's; 0 if it is unknown.
@@ -46,16 +42,10 @@ final class ArchivedHistory {
     /// @param latency how long the archive took for its last answer; zero if it gave none
     private record Result(int taken, Duration latency) {}
 
-    ArchivedHistory(
-            Background background,
-            DataDirectory data,
-            ControlFile control,
-            ArchiveCommands commands) {
-        this.data = data;
-        this.control = control;
+    ArchivedHistory(Background background, PgInstance instance, ArchiveCommands commands) {
+        this.instance = instance;
         this.commands = commands;
-        local = new HistoryFiles(data);
-        time = background.time();
+        local = new HistoryFiles(instance.data());
         job = background.job(JobKind.ARCHIVE_TIMELINES);
     }
 
@@ -78,11 +68,11 @@ final class ArchivedHistory {
     private void askForTaken() throws IOException, InterruptedException {
         String command = commands.restoreCommand();
         for (int next = local.newest(own) + 1; !command.isBlank(); next++) {
-            long asked = time.nanos();
+            long asked = instance.time().nanos();
             CommandResult answer =
                     ArchiveCommands.tryRestore(
-                            data, command, HistoryFiles.name(next), ArchivePlan.LONG);
-            Duration latency = Duration.ofNanos(time.nanos() - asked);
+                            instance.data(), command, HistoryFiles.name(next), ArchivePlan.LONG);
+            Duration latency = Duration.ofNanos(instance.time().nanos() - asked);
             int taken = last.taken();
             if (!answer.succeeded()) {
                 last =
@@ -128,7 +118,7 @@ final class ArchivedHistory {
             DurableFiles.write(
                     local.file(timeline),
                     PostgresText.read(temporary).bytes(),
-                    DurableFiles.permissionsIn(data.root()));
+                    DurableFiles.permissionsIn(instance.data().root()));
             return true;
         } finally {
             Files.deleteIfExists(temporary);
@@ -142,7 +132,7 @@ final class ArchivedHistory {
     ///
     /// @param by the end of the wait for the archive
     void skip(List<Timeline> timelines, Deadline by) throws IOException, InterruptedException {
-        WalQueue wal = new WalQueue(data.walDirectory());
+        WalQueue wal = new WalQueue(instance.data().walDirectory());
         for (Timeline timeline : timelines) {
             int number = timeline.value();
             String name = HistoryFiles.name(number);
@@ -152,7 +142,8 @@ final class ArchivedHistory {
             }
             if (!archived && !spool(wal, name)) {
                 Files.deleteIfExists(wal.statuses().resolve(name + ".done"));
-                DurableFiles.write(wal.ready(name), "", DurableFiles.permissionsIn(data.root()));
+                DurableFiles.write(
+                        wal.ready(name), "", DurableFiles.permissionsIn(instance.data().root()));
             }
         }
     }
@@ -164,7 +155,7 @@ final class ArchivedHistory {
             return false;
         }
         try {
-            Spool.of(data, control).add(List.of(wal.file(name)));
+            Spool.of(instance.data(), instance.control()).add(List.of(wal.file(name)));
             Files.deleteIfExists(wal.ready(name));
             return true;
         } catch (IOException e) {

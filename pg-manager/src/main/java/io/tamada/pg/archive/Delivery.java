@@ -10,7 +10,6 @@ import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.action.Effects;
@@ -24,12 +23,10 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
-import io.tamada.pg.server.OrderedSettings;
-import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +37,6 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Archives the [Backlog] and the [Spool] in the background, and reports them until that is done.
@@ -62,14 +58,10 @@ final class Delivery implements AutoCloseable {
     /// waits for, gives up only on one that hangs.
     private static final Duration ROUND_COMMAND_TIMEOUT = Duration.ofHours(1);
 
-    private final Supplier<ServerSettings> settings;
+    private final PgInstance instance;
     private final DataDirectory data;
-    private final ControlFile control;
-    private final Postmaster postmaster;
     private final ArchiveCommands commands;
-    private final OrderedSettings ordered;
     private final Actions actions;
-    private final TimeSource time;
     private final UnmarkedSegments unmarked;
 
     /// Not the server's runner, whose commands count as the progress of a task.
@@ -90,23 +82,12 @@ final class Delivery implements AutoCloseable {
     private record Report(List<Finding> problems, Deadline from) {}
 
     Delivery(
-            Background background,
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            ControlFile control,
-            Postmaster postmaster,
-            ArchiveCommands commands,
-            OrderedSettings ordered,
-            Actions actions) {
+            Background background, PgInstance instance, ArchiveCommands commands, Actions actions) {
+        this.instance = instance;
+        data = instance.data();
         this.actions = actions;
-        this.settings = settings;
-        this.data = data;
-        this.control = control;
-        this.postmaster = postmaster;
         this.commands = commands;
-        this.ordered = ordered;
-        time = background.time();
-        unmarked = new UnmarkedSegments(settings, data, control, commands);
+        unmarked = new UnmarkedSegments(instance, commands);
         job = background.job(JobKind.ARCHIVE_DELIVERY);
     }
 
@@ -131,7 +112,7 @@ final class Delivery implements AutoCloseable {
                 && waiting.from().remaining().compareTo(GRACE) > 0
                 && (seen instanceof LocalPostgres.Primary
                         || (seen instanceof LocalPostgres.Standby s && s.isStreaming()))) {
-            report = new Report(waiting.problems(), Deadline.after(time, GRACE));
+            report = new Report(waiting.problems(), Deadline.after(instance.time(), GRACE));
         }
         SystemId systemId = seen.systemId();
         if (systemId != null
@@ -217,11 +198,13 @@ final class Delivery implements AutoCloseable {
 
     private DeliveryRound.Inquiry inquiry() {
         return DeliveryRound.inquiry(
-                data, commands, RecoverySettings.restoreCommand(settings.get(), ordered.cluster()));
+                data,
+                commands,
+                RecoverySettings.restoreCommand(instance.settings(), instance.clusterSettings()));
     }
 
     private Backlog backlog() {
-        return new Backlog(data, settings.get().name);
+        return new Backlog(data, instance.settings().name);
     }
 
     /// Lists the waiting files if the stopped server was a primary, and this member's.
@@ -231,10 +214,10 @@ final class Delivery implements AutoCloseable {
         List<String> waiting = backlog.wal.waiting();
         if (waiting.isEmpty()
                 || data.hasBackupLabel()
-                || StartRecord.isOfAnother(data, settings.get().name)) {
+                || StartRecord.isOfAnother(data, instance.settings().name)) {
             return;
         }
-        ControlData state = control.read(Binaries.QUICK);
+        ControlData state = instance.control().read(Binaries.QUICK);
         if (state != null && state.state().wasPrimary()) {
             backlog.replace(waiting);
         }
@@ -293,14 +276,14 @@ final class Delivery implements AutoCloseable {
         Deadline from =
                 before != null && !atOnce
                         ? before.from()
-                        : Deadline.after(time, atOnce ? Duration.ZERO : REJOIN);
+                        : Deadline.after(instance.time(), atOnce ? Duration.ZERO : REJOIN);
         report = problems.isEmpty() ? null : new Report(problems, from);
     }
 
     /// Waits for the round, which ends after its present command. That command now gets only
     /// `pg_ctl_timeout`.
     private void takeTurn() throws InterruptedException {
-        long timeout = Math.max(RETRY.toMillis(), settings.get().startTimeout.toMillis());
+        long timeout = Math.max(RETRY.toMillis(), instance.settings().startTimeout.toMillis());
         while (!turn.tryAcquire(timeout, TimeUnit.MILLISECONDS)) {
             var _ =
                     actions.perform(
@@ -368,7 +351,7 @@ final class Delivery implements AutoCloseable {
                                 commands,
                                 course,
                                 _ -> Answer.TIMED_OUT,
-                                Deadline.after(time, GRACE)::hasPassed)
+                                Deadline.after(instance.time(), GRACE)::hasPassed)
                         .deliver(backlog.wal, backlog.waiting(), backlog.wal::markDone);
             }
 
@@ -401,7 +384,7 @@ final class Delivery implements AutoCloseable {
     private void spool(Backlog backlog, List<String> left)
             throws IOException, InterruptedException {
         if (!left.isEmpty()) {
-            Spool.of(data, control).add(left.stream().map(backlog.wal::file).toList());
+            Spool.of(data, instance.control()).add(left.stream().map(backlog.wal::file).toList());
         }
         for (String name : left) {
             backlog.wal.markDone(name);
@@ -432,7 +415,7 @@ final class Delivery implements AutoCloseable {
             }
             Spool spool =
                     Files.exists(Spool.root(data)) && data.hasData()
-                            ? Spool.of(data, control)
+                            ? Spool.of(data, instance.control())
                             : null;
             if ((backlog.waiting().isEmpty() && (spool == null || spool.size() == 0))
                     || commands.isOff()) {
@@ -456,7 +439,7 @@ final class Delivery implements AutoCloseable {
                 left.addAll(DeliveryRound.missed(data, course, spool.queue.waiting()));
             }
             // With `always`, a server that keeps running does it.
-            if (postmaster.find() == null || !commands.isAlways()) {
+            if (instance.postmaster().find() == null || !commands.isAlways()) {
                 round.deliver(backlog.wal, backlog.waiting(), backlog.wal::markDone);
                 backlog.prune();
                 left.addAll(DeliveryRound.missed(data, course, backlog.waiting()));

@@ -10,14 +10,13 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalFiles;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.format.WalSegment;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.settings.Binaries;
-import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Supplier;
 
 /// Marks the segments for archiving that a primary has completed, but not marked.
 ///
@@ -28,19 +27,11 @@ final class UnmarkedSegments {
 
     private static final System.Logger LOG = System.getLogger(UnmarkedSegments.class.getName());
 
-    private final Supplier<ServerSettings> settings;
-    private final DataDirectory data;
-    private final ControlFile control;
+    private final PgInstance instance;
     private final ArchiveCommands commands;
 
-    UnmarkedSegments(
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            ControlFile control,
-            ArchiveCommands commands) {
-        this.settings = settings;
-        this.data = data;
-        this.control = control;
+    UnmarkedSegments(PgInstance instance, ArchiveCommands commands) {
+        this.instance = instance;
         this.commands = commands;
     }
 
@@ -57,14 +48,15 @@ final class UnmarkedSegments {
 
     /// A failure is only logged, because it must not prevent a start.
     private void mark(boolean runs) throws InterruptedException {
-        WalQueue wal = new WalQueue(data.walDirectory());
+        WalQueue wal = new WalQueue(instance.data().walDirectory());
         try {
             List<String> unmarked = find(wal, runs);
             if (unmarked.isEmpty() || commands.isOff()) {
                 return;
             }
             for (String name : unmarked) {
-                DurableFiles.write(wal.ready(name), "", DurableFiles.permissionsIn(data.root()));
+                DurableFiles.write(
+                        wal.ready(name), "", DurableFiles.permissionsIn(instance.data().root()));
             }
         } catch (IOException e) {
             LOG.log(
@@ -75,11 +67,11 @@ final class UnmarkedSegments {
     }
 
     private List<String> find(WalQueue wal, boolean runs) throws IOException, InterruptedException {
-        ControlData state = control.read(Binaries.QUICK);
+        ControlData state = instance.control().read(Binaries.QUICK);
         if (state == null
                 || !state.state().wasPrimary()
-                || data.hasBackupLabel()
-                || StartRecord.isOfAnother(data, settings.get().name)) {
+                || instance.data().hasBackupLabel()
+                || StartRecord.isOfAnother(instance.data(), instance.settings().name)) {
             return List.of();
         }
         Timeline timeline = state.latestTimeline();
@@ -87,7 +79,8 @@ final class UnmarkedSegments {
         List<String> statuses =
                 DataDirectory.names(wal.statuses(), name -> name.startsWith(prefix));
         // Without any status file, this timeline is not archived.
-        ControlFile.Read read = statuses.isEmpty() ? null : control.readAll(Binaries.QUICK);
+        ControlFile.Read read =
+                statuses.isEmpty() ? null : instance.control().readAll(Binaries.QUICK);
         if (read == null) {
             return List.of();
         }
@@ -95,7 +88,7 @@ final class UnmarkedSegments {
         Lsn end =
                 runs
                         ? state.checkpoint()
-                        : new WalFiles(data, read).end(timeline, state.latestPosition());
+                        : new WalFiles(instance.data(), read).end(timeline, state.latestPosition());
         return DataDirectory.names(
                 wal.directory(),
                 name -> {

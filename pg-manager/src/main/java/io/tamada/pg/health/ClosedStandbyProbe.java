@@ -5,13 +5,10 @@ import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
-import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.data.DataCreation;
-import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.Programs;
 import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.FileState;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.timeline.HistoryFiles;
@@ -22,37 +19,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reports a [ClosedStandby] as the standby that it is. Thread-safe.
-public final class ClosedStandbyProbe {
+final class ClosedStandbyProbe {
     static final Finding PROBLEM =
             AlarmCode.STANDBY_REFUSES_QUERIES.finding(
                     "this standby confirms commits and can be promoted, but accepts no connections",
                     "wait for the transactions on the primary that have more than 64 subtransactions, or end them");
 
-    private final TimeSource time;
-    private final DataDirectory data;
-    private final ConfigFiles files;
-    private final Programs programs;
-    private final Postmaster postmaster;
+    private final PgInstance instance;
     private final ClosedStandby closed;
     private final DataCreation creation;
     private final ServerRole role;
     private final FileState fileState;
 
-    public ClosedStandbyProbe(
-            TimeSource time,
-            DataDirectory data,
-            ConfigFiles files,
-            Programs programs,
-            Postmaster postmaster,
+    ClosedStandbyProbe(
+            PgInstance instance,
             ClosedStandby closed,
             DataCreation creation,
             ServerRole role,
             FileState fileState) {
-        this.time = time;
-        this.data = data;
-        this.files = files;
-        this.programs = programs;
-        this.postmaster = postmaster;
+        this.instance = instance;
         this.closed = closed;
         this.creation = creation;
         this.role = role;
@@ -61,18 +46,20 @@ public final class ClosedStandbyProbe {
 
     /// Returns null unless the server is such a standby.
     LocalPostgres.@Nullable Standby look() throws InterruptedException {
-        Postmaster.Running running = postmaster.find();
+        Postmaster.Running running = instance.postmaster().find();
         ClosedStandby.Wal wal =
-                running == null || creation.isBootstrapping() ? null : closed.examine(time.nanos());
+                running == null || creation.isBootstrapping()
+                        ? null
+                        : closed.examine(instance.time().nanos());
         if (running == null || wal == null) {
             return null;
         }
-        HistoryFiles histories = new HistoryFiles(data);
-        boolean archive = !files.writtenRecoverySetting("restore_command").isEmpty();
+        HistoryFiles histories = new HistoryFiles(instance.data());
+        boolean archive = !instance.files().writtenRecoverySetting("restore_command").isEmpty();
         return new LocalPostgres.Standby(
                 new LocalPostgres.Server(
                         wal.control().systemId(),
-                        programs.version().number(),
+                        instance.programs().version().number(),
                         Instant.ofEpochSecond(running.file().startSeconds()),
                         Timeline.of(histories.timelineAt(wal.end(), wal.timeline().value())),
                         wal.control().rewindable(),

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// session cannot show this, because it survives a hung postmaster and a password change.
 ///
 /// One attempt runs at a time, in the background.
-public final class ConnectionCheck {
+final class ConnectionCheck {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
     private static final Duration INTERVAL_MAX = JobKind.CONNECTION_CHECK.interval();
@@ -66,7 +66,7 @@ public final class ConnectionCheck {
             Activity activity,
             long postmasterSwitches) {}
 
-    public ConnectionCheck(
+    ConnectionCheck(
             Background background,
             Postmaster postmaster,
             Logins logins,

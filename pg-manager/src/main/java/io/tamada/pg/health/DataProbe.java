@@ -6,28 +6,24 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.port.PostgresFacts;
-import io.tamada.ha.time.TimeSource;
+import io.tamada.pg.data.DataCreation;
 import io.tamada.pg.data.DataStore;
-import io.tamada.pg.server.OrderedSettings;
-import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.timeline.HistoryFiles;
 import io.tamada.pg.timeline.LocalLineage;
 import io.tamada.pg.timeline.OriginFile;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the facts about the data directory current.
-public final class DataProbe {
+public final class DataProbe implements AutoCloseable {
 
-    private final TimeSource time;
-    private final Supplier<ServerSettings> settings;
+    private final PgInstance instance;
     private final DataStore store;
-    private final Postmaster postmaster;
-    private final OrderedSettings ordered;
     private final OriginFile origin;
     private final LocalLineage lineage;
     private final StorageProbe storage;
@@ -36,22 +32,24 @@ public final class DataProbe {
     private volatile @Nullable Long detachedSinceNanos;
 
     public DataProbe(
-            TimeSource time,
-            Supplier<ServerSettings> settings,
+            Background background,
+            PgInstance instance,
             DataStore store,
-            Postmaster postmaster,
-            OrderedSettings ordered,
+            DataCreation creation,
             OriginFile origin,
             LocalLineage lineage,
-            StorageProbe storage) {
-        this.time = time;
-        this.settings = settings;
+            Changes changes) {
+        this.instance = instance;
         this.store = store;
-        this.postmaster = postmaster;
-        this.ordered = ordered;
         this.origin = origin;
         this.lineage = lineage;
-        this.storage = storage;
+        storage =
+                new StorageProbe(
+                        background,
+                        creation,
+                        instance.data(),
+                        instance.postmaster()::checkedFault,
+                        changes::notifyListeners);
     }
 
     /// @param history that of the running server's timeline
@@ -64,10 +62,11 @@ public final class DataProbe {
                 new DataFacts(
                         store.location(),
                         history,
-                        postmaster.fault() == null
+                        instance.postmaster().fault() == null
                                 ? store.interrupted()
                                 : DataFacts.Interrupted.NOTHING,
-                        RecoverySettings.readsArchive(settings.get(), ordered.cluster()),
+                        RecoverySettings.readsArchive(
+                                instance.settings(), instance.clusterSettings()),
                         promotions,
                         promotions.isKnown()
                                 ? new HistoryFiles(store.directory()).newest(promotions.timeline())
@@ -82,7 +81,7 @@ public final class DataProbe {
     /// Whether the data directory is no longer the server's. This reads the disk, so the HA loop
     /// must not call it.
     public boolean isDetached() {
-        return !store.isFilling() && postmaster.checkedFault() != null;
+        return !store.isFilling() && instance.postmaster().checkedFault() != null;
     }
 
     public DataFacts facts() {
@@ -94,19 +93,24 @@ public final class DataProbe {
                 .data(facts)
                 .origin(origin.current())
                 .copied(store.isCopy())
-                .restores(settings.get().bootstrap.custom() != null);
+                .restores(instance.settings().bootstrap.custom() != null);
     }
 
     private @Nullable StorageFault storageFault() {
         StorageFault disk = storage.fault();
-        String detached = postmaster.fault();
+        String detached = instance.postmaster().fault();
         if (detached == null) {
             detachedSinceNanos = null;
             return disk;
         }
-        long now = time.nanos();
+        long now = instance.time().nanos();
         long since = Objects.requireNonNullElse(detachedSinceNanos, now);
         detachedSinceNanos = since;
         return new StorageFault(detached, true, Duration.ofNanos(now - since), true);
+    }
+
+    @Override
+    public void close() {
+        storage.close();
     }
 }

@@ -4,14 +4,12 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.data.DataCreation;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.BackendRecord;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.OpenWal;
-import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
@@ -22,16 +20,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Updates the [ServerHealth] after each probe.
-public final class HealthWatch {
+final class HealthWatch {
 
     private final BackendRecord backend = new BackendRecord();
-    private final TimeSource time;
-    private final DataDirectory data;
-    private final Postmaster postmaster;
+    private final PgInstance instance;
     private final KeptSession sql;
     private final CommandRunner runner;
     private final DataCreation creation;
-    private final OrderedSettings ordered;
     private final MissingWalDetector walDetector;
     private final ConnectionCheck connections;
     private volatile @Nullable PostgresTask task;
@@ -40,23 +35,17 @@ public final class HealthWatch {
     private long flushedFiles;
     private volatile ServerHealth health = ServerHealth.UNKNOWN;
 
-    public HealthWatch(
-            TimeSource time,
-            DataDirectory data,
-            Postmaster postmaster,
+    HealthWatch(
+            PgInstance instance,
             KeptSession sql,
             CommandRunner runner,
             DataCreation creation,
-            OrderedSettings ordered,
             MissingWalDetector walDetector,
             ConnectionCheck connections) {
-        this.time = time;
-        this.data = data;
-        this.postmaster = postmaster;
+        this.instance = instance;
         this.sql = sql;
         this.runner = runner;
         this.creation = creation;
-        this.ordered = ordered;
         this.walDetector = walDetector;
         this.connections = connections;
     }
@@ -90,7 +79,7 @@ public final class HealthWatch {
     }
 
     void update(LocalPostgres seen) {
-        backend.update(data.root(), sql.backendPid());
+        backend.update(instance.data().root(), sql.backendPid());
         health =
                 new ServerHealth(
                         connectionFailure(seen),
@@ -102,14 +91,16 @@ public final class HealthWatch {
     private ServerHealth.@Nullable ConnectionFailure connectionFailure(LocalPostgres seen) {
         boolean unresponsive = seen instanceof LocalPostgres.Unresponsive;
         Postmaster.Running server =
-                unresponsive || seen.running() != null ? postmaster.find() : null;
+                unresponsive || seen.running() != null ? instance.postmaster().find() : null;
         if (server == null || (creation.isBootstrapping() && !unresponsive)) {
             connections.forget();
             return null;
         }
         if (server.fault() == null) {
             connections.update(
-                    server.process(), ordered.cluster(), unresponsive || sql.usesWalSender());
+                    server.process(),
+                    instance.clusterSettings(),
+                    unresponsive || sql.usesWalSender());
         } else {
             connections.forget();
         }
@@ -135,7 +126,7 @@ public final class HealthWatch {
         if (current == null || flushed != flushedFiles) {
             flushedFiles = flushed;
             RecoveryCourse course = new RecoveryCourse();
-            current = ProgressMeter.ofWork(time, () -> workers(course));
+            current = ProgressMeter.ofWork(instance.time(), () -> workers(course));
             meter = current;
         }
         List<String> programs = List.copyOf(runner.running().values());
@@ -148,13 +139,15 @@ public final class HealthWatch {
         List<OsProcess> workers =
                 new ArrayList<>(
                         ServerProcesses.withDescendants(List.copyOf(runner.running().keySet())));
-        List<OsProcess> startup = ServerProcesses.startup(postmaster);
+        List<OsProcess> startup = ServerProcesses.startup(instance.postmaster());
         if (starting && !startup.isEmpty()) {
             OsProcess process = startup.getFirst();
             course.sample(
                     process.pid(),
                     OpenWal.ofRecovery(process),
-                    startup.size() == 1 && Usage.of(process).sleeps() && data.hasStandbySignal());
+                    startup.size() == 1
+                            && Usage.of(process).sleeps()
+                            && instance.data().hasStandbySignal());
         }
         if (starting && course.repeats()) {
             return workers;
@@ -162,7 +155,7 @@ public final class HealthWatch {
         workers.addAll(startup);
         // A promotion does not wait for a restart point.
         if (!(task instanceof PostgresTask.Promote)) {
-            workers.addAll(ServerProcesses.checkpointer(postmaster));
+            workers.addAll(ServerProcesses.checkpointer(instance.postmaster()));
         }
         return workers;
     }

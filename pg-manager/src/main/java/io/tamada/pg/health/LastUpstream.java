@@ -6,15 +6,12 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.BackupLabel;
-import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.login.Logins;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.RemoteSession;
@@ -27,7 +24,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The server that this member's standby streamed from before the agent started. With an empty DCS
@@ -40,27 +36,14 @@ public final class LastUpstream {
 
     private static final System.Logger LOG = System.getLogger(LastUpstream.class.getName());
 
-    private final Supplier<ServerSettings> settings;
-    private final DataDirectory data;
-    private final ConfigFiles files;
-    private final ControlFile control;
+    private final PgInstance instance;
     private final Logins logins;
     private final SourceCheck sources;
     private boolean read;
     private volatile @Nullable Upstream upstream;
 
-    /// @param settings returns the current settings
-    public LastUpstream(
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            ConfigFiles files,
-            ControlFile control,
-            Logins logins,
-            SourceCheck sources) {
-        this.settings = settings;
-        this.data = data;
-        this.files = files;
-        this.control = control;
+    public LastUpstream(PgInstance instance, Logins logins, SourceCheck sources) {
+        this.instance = instance;
         this.logins = logins;
         this.sources = sources;
     }
@@ -71,19 +54,21 @@ public final class LastUpstream {
 
     /// Reads the data directory when it first has data, before the agent writes its configuration.
     public void readOnce() {
-        if (read || !data.hasData()) {
+        if (read || !instance.data().hasData()) {
             return;
         }
         read = true;
-        Path file = SideFile.LAST_UPSTREAM.of(data.root());
-        boolean standby = data.hasStandbySignal() && !BackupLabel.isRestoredByUser(data);
+        Path file = SideFile.LAST_UPSTREAM.of(instance.data().root());
+        boolean standby =
+                instance.data().hasStandbySignal()
+                        && !BackupLabel.isRestoredByUser(instance.data());
         List<String> lines = standby ? configured() : List.of();
         try {
             if (!lines.isEmpty()) {
                 DurableFiles.write(
                         file,
                         String.join("\n", lines) + "\n",
-                        DurableFiles.permissionsIn(data.root()));
+                        DurableFiles.permissionsIn(instance.data().root()));
             } else if (!standby) {
                 // It has been promoted since, or is a backup that may begin a new cluster.
                 Files.deleteIfExists(file);
@@ -95,8 +80,8 @@ public final class LastUpstream {
         }
         boolean own =
                 lines.size() == 3
-                        && lines.get(0).equals(settings.get().scope)
-                        && lines.get(1).equals(settings.get().name.value())
+                        && lines.get(0).equals(instance.settings().scope)
+                        && lines.get(1).equals(instance.settings().name.value())
                         && ServerAddress.ofUrl(url(lines.get(2))) != null;
         upstream = own ? new Upstream.Member(MemberName.of(lines.get(2)), url(lines.get(2))) : null;
     }
@@ -110,9 +95,9 @@ public final class LastUpstream {
     private List<String> configured() {
         String conninfo =
                 Objects.requireNonNullElse(
-                        files.writtenByAnyAgent("primary_conninfo"),
-                        files.recoverySetting("primary_conninfo"));
-        String scope = files.writtenByAnyAgent("cluster_name");
+                        instance.files().writtenByAnyAgent("primary_conninfo"),
+                        instance.files().recoverySetting("primary_conninfo"));
+        String scope = instance.files().writtenByAnyAgent("cluster_name");
         String name = ConnInfo.value(conninfo, "application_name");
         String host = ConnInfo.value(conninfo, "host");
         String port = ConnInfo.value(conninfo, "port");
@@ -123,13 +108,13 @@ public final class LastUpstream {
 
     /// See [io.tamada.ha.port.PostgresControl#isInService].
     public boolean isInService(Upstream source, Deadline by) throws InterruptedException {
-        ServerAddress address = RecoverySettings.address(source, settings.get());
+        ServerAddress address = RecoverySettings.address(source, instance.settings());
         if (address == null) {
             return false;
         }
         Sql.Target target = logins.replication(address).withTimeout(by.remaining());
         try (RemoteSession session = logins.open(target)) {
-            ControlData own = control.ifKnown(by.remaining());
+            ControlData own = instance.control().ifKnown(by.remaining());
             return (own == null
                             || own.systemId()
                                     .value()

@@ -3,15 +3,13 @@ package io.tamada.pg.health;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalFiles;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.OpenWal;
-import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.ConflictingQueries;
 import io.tamada.pg.sql.KeptSession;
@@ -24,7 +22,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Checks whether a stalled standby still has local WAL to replay, and which segment it needs next.
-public final class LocalWal {
+final class LocalWal {
 
     /// The startup process has a record but is not applying it yet.
     private static final String HOLDS_BACK =
@@ -37,21 +35,17 @@ public final class LocalWal {
     private static final Pattern BACKUP_START =
             Pattern.compile("START WAL LOCATION: (\\p{XDigit}{1,8}/\\p{XDigit}{1,8})");
 
-    private final DataDirectory data;
-    private final ConfigFiles files;
-    private final Postmaster postmaster;
+    private final PgInstance instance;
     private final KeptSession sql;
 
-    public LocalWal(DataDirectory data, ConfigFiles files, Postmaster postmaster, KeptSession sql) {
-        this.data = data;
-        this.files = files;
-        this.postmaster = postmaster;
+    LocalWal(PgInstance instance, KeptSession sql) {
+        this.instance = instance;
         this.sql = sql;
     }
 
     /// Whether replay rests in the middle of its WAL.
     boolean hasMoreToReplay() {
-        OsProcess startup = ServerProcesses.listedStartup(postmaster);
+        OsProcess startup = ServerProcesses.listedStartup(instance.postmaster());
         return (startup != null && OpenWal.segment(startup) != null && startup.isSleeping())
                 || holdsBack();
     }
@@ -65,12 +59,12 @@ public final class LocalWal {
         try {
             Lsn from = position == null || position.isZero() ? redo(control) : position;
             Timeline own = control.control().latestTimeline();
-            HistoryFiles histories = new HistoryFiles(data);
+            HistoryFiles histories = new HistoryFiles(instance.data());
             int newest = histories.newest(own.value());
             Timeline latest =
                     histories.forkOf(newest, own.value()) == null ? own : Timeline.of(newest);
-            TimelineHistory history = data.effectiveHistory(latest);
-            Lsn start = new WalFiles(data, control).firstGap(from);
+            TimelineHistory history = instance.data().effectiveHistory(latest);
+            Lsn start = new WalFiles(instance.data(), control).firstGap(from);
             return WalSegment.parse(
                     WalSegment.name(history, latest, start.value() / size, size), size);
         } catch (IOException _) {
@@ -82,8 +76,8 @@ public final class LocalWal {
     private Lsn redo(ControlFile.Read control) throws IOException {
         Matcher label =
                 BACKUP_START.matcher(
-                        data.hasBackupLabel()
-                                ? PostgresText.read(data.file("backup_label")).text()
+                        instance.data().hasBackupLabel()
+                                ? PostgresText.read(instance.data().file("backup_label")).text()
                                 : "");
         String redo =
                 label.find()
@@ -95,9 +89,9 @@ public final class LocalWal {
     boolean holdsBack() {
         try {
             // PostgreSQL 9.6 does not show its startup process.
-            return data.version().atLeast(100_000)
+            return instance.data().version().atLeast(100_000)
                     ? "t".equals(sql.one(HOLDS_BACK))
-                    : !files.recoverySetting("recovery_min_apply_delay").isEmpty();
+                    : !instance.files().recoverySetting("recovery_min_apply_delay").isEmpty();
         } catch (SQLException e) {
             // Before it is consistent, a server neither delays nor pauses.
             return !Sql.isStarting(e);

@@ -4,10 +4,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
@@ -16,10 +13,10 @@ import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.OpenWal;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -27,7 +24,6 @@ import io.tamada.pg.sql.WalStream;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Diagnoses why a standby receives no WAL, in particular whether the source has removed the next
@@ -35,19 +31,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The server reports this only in its log. So if it stays at one segment for some time and has no
 /// local WAL left to replay, the detector requests that segment from the source.
-public final class MissingWalDetector {
+final class MissingWalDetector {
 
     private static final Duration STALL = Duration.ofSeconds(5);
 
     private static final Duration RETRY_DELAY = JobKind.WAL_SUPPLY.interval();
     private static final Duration ANSWER = Duration.ofSeconds(3);
 
-    private final TimeSource time;
     private final Job job;
-    private final Supplier<ServerSettings> settings;
-    private final DataDirectory data;
-    private final ConfigFiles files;
-    private final ControlFile control;
+    private final PgInstance instance;
     private final Logins logins;
     private final LocalWal localWal;
     private final Changes changes;
@@ -64,7 +56,7 @@ public final class MissingWalDetector {
     ///
     /// @param archive whether the server also restores from an archive
     /// @param position the server's WAL position; null if not known yet
-    public record Source(
+    record Source(
             Upstream upstream, ServerAddress address, boolean archive, @Nullable Lsn position) {
 
         @Override
@@ -78,42 +70,35 @@ public final class MissingWalDetector {
     /// @param gone the segment that the server needs and its source has removed; null for none
     /// @param delayed whether the server is delaying the replay of WAL that it has
     /// @param error why it cannot stream; null if unknown
-    public record Diagnosis(@Nullable String gone, boolean delayed, @Nullable String error) {}
+    record Diagnosis(@Nullable String gone, boolean delayed, @Nullable String error) {}
 
     /// @param furthest the furthest segment at which recovery was seen; null if it was seen at none
     private record Wait(@Nullable String furthest, Source source, long sinceNanos) {}
 
     private record Result(String problem, boolean archive, long sinceNanos) {}
 
-    public MissingWalDetector(
+    MissingWalDetector(
             Background background,
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            ConfigFiles files,
-            ControlFile control,
+            PgInstance instance,
             Logins logins,
             LocalWal localWal,
             Changes changes) {
-        this.settings = settings;
-        this.data = data;
-        this.files = files;
-        this.control = control;
+        this.instance = instance;
         this.logins = logins;
         this.localWal = localWal;
         this.changes = changes;
-        time = background.time();
         job = background.job(JobKind.WAL_SUPPLY);
     }
 
     /// Returns the missing WAL; null if none is known to be missing.
-    public synchronized @Nullable MissingWal missing() {
+    synchronized @Nullable MissingWal missing() {
         Result known = finding;
         return known == null
                 ? null
                 : new MissingWal(
                         known.problem(),
                         known.archive(),
-                        Duration.ofNanos(time.nanos() - known.sinceNanos()));
+                        Duration.ofNanos(instance.time().nanos() - known.sinceNanos()));
     }
 
     /// Resets the detector when WAL is arriving or there is no source.
@@ -145,10 +130,10 @@ public final class MissingWalDetector {
             position = s.position();
         } else if (seen instanceof LocalPostgres.Starting s && s.standby()) {
             source = s.upstream();
-            archive = !files.writtenRecoverySetting("restore_command").isEmpty();
+            archive = !instance.files().writtenRecoverySetting("restore_command").isEmpty();
         }
         ServerAddress address =
-                source == null ? null : RecoverySettings.address(source, settings.get());
+                source == null ? null : RecoverySettings.address(source, instance.settings());
         if (source == null || address == null) {
             reset();
         } else {
@@ -188,7 +173,7 @@ public final class MissingWalDetector {
     ///
     /// @param segment where recovery is now; null if unknown
     private synchronized @Nullable Wait due(@Nullable String segment, Source source) {
-        long now = time.nanos();
+        long now = instance.time().nanos();
         Wait known = wait;
         String furthest = known == null ? null : known.furthest();
         // A record that continues in the next segment is reread from its start on each attempt.
@@ -228,15 +213,16 @@ public final class MissingWalDetector {
             finding =
                     problem == null
                             ? null
-                            : new Result(problem, about.source().archive(), time.nanos());
+                            : new Result(
+                                    problem, about.source().archive(), instance.time().nanos());
         }
         changes.notifyListeners();
     }
 
-    public Diagnosis examine(Source source) {
+    Diagnosis examine(Source source) {
         String name = null;
         try {
-            ControlFile.Read control = this.control.recent(ANSWER);
+            ControlFile.Read control = instance.control().recent(ANSWER);
             WalSegment segment =
                     control == null || localWal.hasMoreToReplay()
                             ? null
@@ -258,7 +244,8 @@ public final class MissingWalDetector {
             return new Diagnosis(
                     null,
                     false,
-                    ServerLog.lastReplicationError(ServerLog.file(settings.get(), data)));
+                    ServerLog.lastReplicationError(
+                            ServerLog.file(instance.settings(), instance.data())));
         } catch (SQLException e) {
             return new Diagnosis(WalStream.isGone(e) ? name : null, false, Sql.problem(e));
         } catch (InterruptedException e) {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the server's WAL positions between two probes of the HA loop. Thread-safe.
-public final class PositionProbe {
+final class PositionProbe {
 
     private final SqlProbe probe = new SqlProbe();
 
@@ -25,7 +25,7 @@ public final class PositionProbe {
     private final DataDirectory data;
     private final KeptSession sql;
 
-    public PositionProbe(DataDirectory data, KeptSession sql) {
+    PositionProbe(DataDirectory data, KeptSession sql) {
         this.data = data;
         this.sql = sql;
     }

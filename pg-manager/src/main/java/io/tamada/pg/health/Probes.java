@@ -9,14 +9,27 @@ import io.tamada.ha.model.WalShortage;
 import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
-import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.data.DataCreation;
+import io.tamada.pg.data.DataStore;
+import io.tamada.pg.login.Logins;
+import io.tamada.pg.os.Background;
+import io.tamada.pg.os.CommandRunner;
+import io.tamada.pg.replication.Replication;
+import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.Checkpointer;
+import io.tamada.pg.server.ClosedStandby;
+import io.tamada.pg.server.FileState;
+import io.tamada.pg.server.HostFaults;
+import io.tamada.pg.server.PgInstance;
+import io.tamada.pg.server.ServerRole;
+import io.tamada.pg.server.ServerRun;
 import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.timeline.OwnWal;
 import io.tamada.pg.timeline.TargetTimeline;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +41,8 @@ public final class Probes {
     /// @param orphans whether children of a dead postmaster are left
     public record Look(LocalPostgres asked, LocalPostgres seen, boolean orphans) {}
 
-    private final TimeSource time;
-    private final DataDirectory data;
+    private final PgInstance instance;
     private final KeptSession sql;
-    private final OrderedSettings ordered;
     private final TargetTimeline target;
     private final ServerStateProbe state;
     private final ServerAnswers answers;
@@ -56,34 +67,58 @@ public final class Probes {
             @Nullable Lsn redo,
             @Nullable WalShortage walShortage) {}
 
+    /// @param runner the server's, whose commands count as the progress of a task
+    /// @param editedFiles returns the configuration files that somebody else has changed
     public Probes(
-            TimeSource time,
-            DataDirectory data,
-            ControlFile control,
+            Background background,
+            PgInstance instance,
+            CommandRunner runner,
             KeptSession sql,
-            OrderedSettings ordered,
+            Logins logins,
+            DataStore store,
+            DataCreation creation,
+            Checkpointer checkpointer,
+            ClosedStandby closedStandby,
+            OwnWal ownWal,
             TargetTimeline target,
-            ServerStateProbe state,
-            ServerAnswers answers,
-            ClosedStandbyProbe closed,
-            MissingWalDetector walDetector,
-            HealthWatch health,
-            StandbyWatch standbys,
-            ServerChecks checks) {
-        this.time = time;
-        this.data = data;
+            Supplier<List<Path>> editedFiles,
+            Replication replication,
+            ServerRole role,
+            ServerRun run,
+            FileState fileState,
+            HostFaults hostFaults,
+            Changes changes) {
+        this.instance = instance;
         this.sql = sql;
-        this.ordered = ordered;
         this.target = target;
-        this.state = state;
-        this.answers = answers;
-        this.closed = closed;
-        this.walDetector = walDetector;
-        this.health = health;
-        this.standbys = standbys;
-        this.checks = checks;
-        positions = new PositionProbe(data, sql);
-        parameterPause = new ParameterPause(control, sql);
+        walDetector =
+                new MissingWalDetector(
+                        background, instance, logins, new LocalWal(instance, sql), changes);
+        StandbyTimeline timelines = new StandbyTimeline(instance.data(), logins);
+        answers =
+                new ServerAnswers(
+                        instance,
+                        checkpointer,
+                        ownWal,
+                        timelines,
+                        role,
+                        fileState,
+                        changes,
+                        replication);
+        StoppedProbe stopped = new StoppedProbe(instance, store, run, hostFaults);
+        state =
+                new ServerStateProbe(
+                        instance, sql, creation, run, role, changes, stopped, answers, walDetector);
+        closed = new ClosedStandbyProbe(instance, closedStandby, creation, role, fileState);
+        ConnectionCheck connections =
+                new ConnectionCheck(background, instance.postmaster(), logins, sql, changes);
+        health = new HealthWatch(instance, sql, runner, creation, walDetector, connections);
+        standbys = new StandbyWatch(background, sql, changes);
+        checks =
+                new ServerChecks(
+                        background, instance::settings, instance.files(), logins, sql, editedFiles);
+        positions = new PositionProbe(instance.data(), sql);
+        parameterPause = new ParameterPause(instance.control(), sql);
     }
 
     public Look look(Deadline by) throws InterruptedException {
@@ -101,7 +136,7 @@ public final class Probes {
             checks.reloaded();
         }
         health.update(seen);
-        standbys.update(seen, ordered.cluster());
+        standbys.update(seen, instance.clusterSettings());
         checks.update(asked);
         Lsn redo = asked.running() == null ? null : details.redo();
         last =
@@ -112,8 +147,11 @@ public final class Probes {
                         walGap,
                         delaysReplay,
                         redo,
-                        WalSpace.shortage(data, sql, asked, redo));
-        replay.update(asked, details.recoveryConflict() || checks.delaysReplay(), time.nanos());
+                        WalSpace.shortage(instance.data(), sql, asked, redo));
+        replay.update(
+                asked,
+                details.recoveryConflict() || checks.delaysReplay(),
+                instance.time().nanos());
         return new Look(asked, seen, probed.orphans());
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Estimates how long a standby would need to replay the WAL that it has received. The rate is
 /// measured only while there is a backlog, because replay is otherwise as slow as the primary.
-public final class ReplayTime {
+final class ReplayTime {
     private static final long BACKLOG_MIN = 1L << 20;
     private static final Duration WINDOW = Duration.ofSeconds(30);
     private static final Duration STEP = Duration.ofSeconds(1);
@@ -29,7 +29,7 @@ public final class ReplayTime {
     /// Called by one thread at a time.
     ///
     /// @param heldBack whether replay waits for something that a promotion ends
-    public void update(LocalPostgres seen, boolean heldBack, long nowNanos) {
+    void update(LocalPostgres seen, boolean heldBack, long nowNanos) {
         if (!(seen instanceof LocalPostgres.Standby standby)
                 || heldBack
                 || standby.replayPaused()
@@ -64,7 +64,7 @@ public final class ReplayTime {
     }
 
     /// Returns null without a backlog.
-    public @Nullable Backlog backlog() {
+    @Nullable Backlog backlog() {
         return backlog;
     }
 }

@@ -8,31 +8,27 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
 import io.tamada.pg.config.file.AutoConf;
-import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.config.file.RestoreGate;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.health.StandbyTimeline.KnownTimeline;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.replication.Replication;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.FileState;
-import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.timeline.OwnWal;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Turns the answer of a running server into its state.
-public final class ServerAnswers {
+final class ServerAnswers {
 
     private @Nullable TimelineHistory history;
     private @Nullable KnownTimeline historyOf;
@@ -57,40 +53,30 @@ public final class ServerAnswers {
             Lsn redo,
             List<String> slotsMissing) {}
 
-    private final Supplier<ServerSettings> settings;
-    private final DataDirectory data;
-    private final ConfigFiles files;
+    private final PgInstance instance;
     private final AutoConf autoConf;
     private final Checkpointer checkpointer;
     private final OwnWal ownWal;
     private final StandbyTimeline timelines;
-    private final OrderedSettings ordered;
     private final ServerRole role;
     private final FileState fileState;
     private final Changes changes;
     private final Replication replication;
 
-    public ServerAnswers(
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            ConfigFiles files,
-            AutoConf autoConf,
+    ServerAnswers(
+            PgInstance instance,
             Checkpointer checkpointer,
             OwnWal ownWal,
             StandbyTimeline timelines,
-            OrderedSettings ordered,
             ServerRole role,
             FileState fileState,
             Changes changes,
             Replication replication) {
-        this.settings = settings;
-        this.data = data;
-        this.files = files;
-        this.autoConf = autoConf;
+        this.instance = instance;
+        autoConf = new AutoConf(instance.data());
         this.checkpointer = checkpointer;
         this.ownWal = ownWal;
         this.timelines = timelines;
-        this.ordered = ordered;
         this.role = role;
         this.fileState = fileState;
         this.changes = changes;
@@ -149,13 +135,14 @@ public final class ServerAnswers {
     }
 
     private boolean bypassesGate(String command) {
-        boolean managed = RecoverySettings.readsArchive(settings.get(), ordered.cluster());
-        return new RestoreGate(data).isBypassedBy(command, managed);
+        boolean managed =
+                RecoverySettings.readsArchive(instance.settings(), instance.clusterSettings());
+        return new RestoreGate(instance.data()).isBypassedBy(command, managed);
     }
 
     private LocalPostgres primary(SqlProbe.Facts facts) {
         Timeline timeline = Timeline.of(Math.max(1, facts.timeline()));
-        if (ordered.cluster().replication().isSynchronous()
+        if (instance.clusterSettings().replication().isSynchronous()
                 && autoConf.setsAny(Set.of(Parameters.SYNCHRONOUS_STANDBY_NAMES))) {
             fileState.requestRewrite();
         }
@@ -180,7 +167,7 @@ public final class ServerAnswers {
     private @Nullable TimelineHistory history(Instant serverStart, Timeline timeline) {
         KnownTimeline present = new KnownTimeline(serverStart, timeline.value());
         if (!present.equals(historyOf)) {
-            history = data.history(timeline);
+            history = instance.data().history(timeline);
             historyOf = history == null ? null : present;
         }
         return history;
@@ -206,7 +193,7 @@ public final class ServerAnswers {
         boolean streaming = receiver != null && receiver.status().equals("streaming");
         Upstream upstream = role.upstream();
         boolean expectsSource =
-                upstream == null || RecoverySettings.address(upstream, settings.get()) != null;
+                upstream == null || RecoverySettings.address(upstream, instance.settings()) != null;
         if (primaryConninfo(facts).isEmpty() && expectsSource) {
             upstream = Upstream.none();
         } else if (isOverridden(facts)) {
@@ -240,7 +227,7 @@ public final class ServerAnswers {
                         && !written.equals(facts.recovery().primaryConninfo()))
                 || (facts.version() >= 120_000
                         && (autoConf.setsAny(RecoverySettings.NAMES)
-                                || (ordered.cluster().replication().isSynchronous()
+                                || (instance.clusterSettings().replication().isSynchronous()
                                         && autoConf.setsAny(
                                                 Set.of(Parameters.SYNCHRONOUS_STANDBY_NAMES)))));
     }
@@ -249,7 +236,7 @@ public final class ServerAnswers {
     private String primaryConninfo(SqlProbe.Facts facts) {
         return facts.version() >= 120_000
                 ? facts.recovery().primaryConninfo()
-                : files.recoverySetting("primary_conninfo");
+                : instance.files().recoverySetting("primary_conninfo");
     }
 
     private boolean restoresFromArchive(SqlProbe.Facts facts) {
@@ -259,7 +246,7 @@ public final class ServerAnswers {
     private String restoreCommand(SqlProbe.Facts facts) {
         return facts.version() >= 120_000
                 ? facts.recovery().restoreCommand()
-                : files.recoverySetting("restore_command");
+                : instance.files().recoverySetting("restore_command");
     }
 
     private LocalPostgres.Server server(SqlProbe.Facts facts, @Nullable Timeline timeline) {

@@ -2,11 +2,11 @@ package io.tamada.pg.health;
 
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.data.DataCreation;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRun;
@@ -15,7 +15,7 @@ import io.tamada.pg.sql.SqlProbe;
 import java.time.Duration;
 
 /// Determines the state of the server. A probe normally costs one small file read and one query.
-public final class ServerStateProbe {
+final class ServerStateProbe {
 
     /// The maximum duration of a probe, regardless of the caller's deadline. A server that has not
     /// responded by then is unresponsive.
@@ -25,10 +25,7 @@ public final class ServerStateProbe {
     private static final Duration PROBE_MIN = Duration.ofMillis(100);
 
     private final SqlProbe probe = new SqlProbe();
-    private final TimeSource time;
-    private final DataDirectory data;
-    private final ControlFile control;
-    private final Postmaster postmaster;
+    private final PgInstance instance;
     private final KeptSession sql;
     private final DataCreation creation;
     private final ServerRun run;
@@ -45,11 +42,8 @@ public final class ServerStateProbe {
     /// @param orphans whether children of a dead postmaster are left
     record Result(LocalPostgres seen, boolean passwordRejected, boolean orphans) {}
 
-    public ServerStateProbe(
-            TimeSource time,
-            DataDirectory data,
-            ControlFile control,
-            Postmaster postmaster,
+    ServerStateProbe(
+            PgInstance instance,
             KeptSession sql,
             DataCreation creation,
             ServerRun run,
@@ -58,10 +52,7 @@ public final class ServerStateProbe {
             StoppedProbe stopped,
             ServerAnswers answers,
             MissingWalDetector walDetector) {
-        this.time = time;
-        this.data = data;
-        this.control = control;
-        this.postmaster = postmaster;
+        this.instance = instance;
         this.sql = sql;
         this.creation = creation;
         this.run = run;
@@ -88,7 +79,7 @@ public final class ServerStateProbe {
             walDetector.reset();
             return new LocalPostgres.NoData(null);
         }
-        Postmaster.Running running = postmaster.search();
+        Postmaster.Running running = instance.postmaster().search();
         if (running == null) {
             return down(within);
         }
@@ -114,7 +105,7 @@ public final class ServerStateProbe {
     }
 
     private boolean wasPrimary() {
-        return role.wasPrimary() || !data.hasStandbySignal();
+        return role.wasPrimary() || !instance.data().hasStandbySignal();
     }
 
     private LocalPostgres down(Deadline within) throws InterruptedException {
@@ -123,7 +114,7 @@ public final class ServerStateProbe {
         walDetector.reset();
         // They could still acknowledge a commit, so the server counts as stopped only once they are
         // fenced.
-        orphans = postmaster.hasOrphans();
+        orphans = instance.postmaster().hasOrphans();
         if (orphans) {
             return unseen(true, "the postmaster has exited, but its children are still running");
         }
@@ -133,14 +124,15 @@ public final class ServerStateProbe {
 
     private LocalPostgres stopping(Deadline within) throws InterruptedException {
         sql.drop();
-        return new LocalPostgres.Stopping(control.ifKnown(within.remaining()), wasPrimary());
+        return new LocalPostgres.Stopping(
+                instance.control().ifKnown(within.remaining()), wasPrimary());
     }
 
     private LocalPostgres starting(Deadline within) throws InterruptedException {
-        Duration elapsed = run.seenStarting(time.nanos());
-        boolean standby = data.hasRecoverySignal();
+        Duration elapsed = run.seenStarting(instance.time().nanos());
+        boolean standby = instance.data().hasRecoverySignal();
         return new LocalPostgres.Starting(
-                control.ifKnown(within.remaining()), standby, role.upstream(), elapsed);
+                instance.control().ifKnown(within.remaining()), standby, role.upstream(), elapsed);
     }
 
     private LocalPostgres asked(Deadline within) throws InterruptedException {
@@ -156,7 +148,8 @@ public final class ServerStateProbe {
 
             case SqlProbe.Result.Failed(String problem, _) -> unresponsive(within, problem);
             // Sessions briefly outlive a killed postmaster and report that its standbys are gone.
-            case SqlProbe.Result.Answered _ when postmaster.find() == null -> down(within);
+            case SqlProbe.Result.Answered _ when instance.postmaster().find() == null ->
+                    down(within);
             case SqlProbe.Result.Answered(SqlProbe.Facts facts) -> {
                 run.delayEnded();
                 yield answers.read(facts);
@@ -166,11 +159,11 @@ public final class ServerStateProbe {
 
     private LocalPostgres unresponsive(Deadline within, String problem)
             throws InterruptedException {
-        if (postmaster.find() == null) {
+        if (instance.postmaster().find() == null) {
             return down(within);
         }
-        Duration elapsed = run.seenUnresponsive(time.nanos());
-        ControlFile.Read read = control.recent(within.remaining());
+        Duration elapsed = run.seenUnresponsive(instance.time().nanos());
+        ControlFile.Read read = instance.control().recent(within.remaining());
         return new LocalPostgres.Unresponsive(
                 read == null ? null : read.control(), wasPrimary(), elapsed, problem);
     }
@@ -178,6 +171,6 @@ public final class ServerStateProbe {
     /// Processes are running, but the data directory does not show their state.
     private LocalPostgres unseen(boolean wasPrimary, String problem) {
         return new LocalPostgres.Unresponsive(
-                null, wasPrimary, run.seenUnresponsive(time.nanos()), problem);
+                null, wasPrimary, run.seenUnresponsive(instance.time().nanos()), problem);
     }
 }

@@ -15,7 +15,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the timeline of a running standby.
-public final class StandbyTimeline {
+final class StandbyTimeline {
 
     /// A timeline within one run of the server. After a rewind or a new clone, the same number may
     /// denote a different timeline.
@@ -26,7 +26,7 @@ public final class StandbyTimeline {
     private final DataDirectory data;
     private final Logins logins;
 
-    public StandbyTimeline(DataDirectory data, Logins logins) {
+    StandbyTimeline(DataDirectory data, Logins logins) {
         this.data = data;
         this.logins = logins;
     }

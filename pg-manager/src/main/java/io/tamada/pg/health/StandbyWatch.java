@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Wakes the engine when a synchronous standby disconnects, or keeps commits waiting behind another
 /// standby. It polls only on a primary in synchronous mode that has a standby to spare, and costs
 /// far less than an HA cycle.
-public final class StandbyWatch {
+final class StandbyWatch {
     private static final Duration INTERVAL = JobKind.STANDBY_WATCH.interval();
 
     /// @param standbys how many synchronous standbys the last probe has found
@@ -37,18 +37,18 @@ public final class StandbyWatch {
     /// Where commits waited at the last poll; null if they did not.
     private volatile @Nullable String blockedAt;
 
-    public StandbyWatch(Background background, KeptSession session, Changes changes) {
+    StandbyWatch(Background background, KeptSession session, Changes changes) {
         job = background.job(JobKind.STANDBY_WATCH);
         this.session = session;
         this.changes = changes;
     }
 
-    public boolean commitsWait() {
+    boolean commitsWait() {
         return target != null && blockedAt != null;
     }
 
     /// Takes note of a probe, which may end the polling.
-    public void update(LocalPostgres seen, ClusterSettings cluster) {
+    void update(LocalPostgres seen, ClusterSettings cluster) {
         Target wanted = null;
         if (seen instanceof LocalPostgres.Primary primary
                 && cluster.replication().isSynchronous()

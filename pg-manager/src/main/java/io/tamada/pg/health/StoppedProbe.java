@@ -5,41 +5,29 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.data.DataStore;
-import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.server.HostFaults;
-import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRun;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// Determines the state of the data while no server runs on it.
-public final class StoppedProbe {
+final class StoppedProbe {
 
-    private final DataDirectory data;
-    private final ControlFile control;
-    private final Postmaster postmaster;
+    private final PgInstance instance;
     private final DataStore store;
     private final ServerRun run;
     private final HostFaults hostFaults;
 
-    public StoppedProbe(
-            DataDirectory data,
-            ControlFile control,
-            Postmaster postmaster,
-            DataStore store,
-            ServerRun run,
-            HostFaults hostFaults) {
-        this.data = data;
-        this.control = control;
-        this.postmaster = postmaster;
+    StoppedProbe(PgInstance instance, DataStore store, ServerRun run, HostFaults hostFaults) {
+        this.instance = instance;
         this.store = store;
         this.run = run;
         this.hostFaults = hostFaults;
     }
 
     LocalPostgres look(boolean crashed, Deadline within) throws InterruptedException {
-        String fault = postmaster.fault();
+        String fault = instance.postmaster().fault();
         if (fault != null) {
             return new LocalPostgres.NoData(fault);
         }
@@ -51,15 +39,15 @@ public final class StoppedProbe {
         return new LocalPostgres.Stopped(
                 controlOfStopped(within),
                 crashed,
-                data.hasRecoverySignal(),
-                data.hasBackupLabel(),
+                instance.data().hasRecoverySignal(),
+                instance.data().hasBackupLabel(),
                 run.startFailure());
     }
 
     /// Returns null if the file is damaged, or if a host fault says why it is unknown.
     private @Nullable ControlData controlOfStopped(Deadline within) throws InterruptedException {
         try {
-            ControlData read = control.read(within.remaining());
+            ControlData read = instance.control().read(within.remaining());
             hostFaults.record(HostFaults.Subject.CONTROL_FILE, null);
             return read;
         } catch (IOException e) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A write to a failed disk may never return, so only this object's thread writes. [#fault] returns
 /// the cached result, and also reports an overdue write.
-public final class StorageProbe implements AutoCloseable {
+final class StorageProbe implements AutoCloseable {
 
     /// A primary panics if it cannot create a WAL segment of this size.
     static final long WAL_FILE_BYTES = 16L << 20;
@@ -60,7 +60,7 @@ public final class StorageProbe implements AutoCloseable {
 
     /// @param detachment checks whether the directory is still the server's, and returns why not
     /// @param changed called when a fault appears or clears
-    public StorageProbe(
+    StorageProbe(
             Background background,
             DataCreation creation,
             DataDirectory data,
@@ -75,14 +75,14 @@ public final class StorageProbe implements AutoCloseable {
     }
 
     /// Starts the probe unless it is running.
-    public void start() {
+    void start() {
         if (!job.isRunning()) {
             job.repeat(this::probe);
         }
     }
 
     /// Returns the known fault; null if there is none.
-    public @Nullable StorageFault fault() {
+    @Nullable StorageFault fault() {
         State last = state;
         long now = time.nanos();
         Long busy = last.busySince();

@@ -8,13 +8,12 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.pg.action.Actions;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -32,7 +31,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Verifies that a standby's copies of logical slots would work after its promotion.
@@ -50,8 +48,7 @@ final class CopyCheck {
     private static final String OF_LOGICAL_SLOTS =
             "SELECT slot_name::text, (%s)::text FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary";
 
-    private final Supplier<ServerSettings> settings;
-    private final DataDirectory data;
+    private final PgInstance instance;
     private final KeptSession sql;
     private final Logins logins;
     private final Actions actions;
@@ -76,13 +73,11 @@ final class CopyCheck {
 
     CopyCheck(
             Background background,
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
+            PgInstance instance,
             KeptSession sql,
             Logins logins,
             Actions actions) {
-        this.settings = settings;
-        this.data = data;
+        this.instance = instance;
         this.sql = sql;
         this.logins = logins;
         this.actions = actions;
@@ -146,7 +141,7 @@ final class CopyCheck {
     }
 
     synchronized OrderResult prove(PostgresOrder.ProveSlots order) {
-        ServerAddress address = RecoverySettings.address(order.leader(), settings.get());
+        ServerAddress address = RecoverySettings.address(order.leader(), instance.settings());
         if (address == null) {
             return new OrderResult.Failed("there is no leader to query");
         }
@@ -192,13 +187,13 @@ final class CopyCheck {
     }
 
     private String retained() {
-        return RETAINED + SqlProbe.invalidated(data.version().number());
+        return RETAINED + SqlProbe.invalidated(instance.data().version().number());
     }
 
     /// Fetches the snapshot of a copy that lacks it.
     private boolean canDecode(RemoteSession primary, String slot, Lsn restart)
             throws IOException, SQLException {
-        if (SlotSnapshots.exists(data, restart)) {
+        if (SlotSnapshots.exists(instance.data(), restart)) {
             return true;
         }
         SlotSnapshots snapshots = SlotSnapshots.read(primary, slot);
@@ -210,7 +205,7 @@ final class CopyCheck {
                 return false;
             }
         }
-        snapshots.install(data);
+        snapshots.install(instance.data());
         return true;
     }
 
@@ -232,7 +227,7 @@ final class CopyCheck {
     /// is in its way. Any other still works until it has been copied again.
     private void recheck(Upstream leader, String feedback, Set<String> verified, int version)
             throws SQLException {
-        ServerAddress address = RecoverySettings.address(leader, settings.get());
+        ServerAddress address = RecoverySettings.address(leader, instance.settings());
         if (address == null) {
             return;
         }

@@ -7,16 +7,14 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
-import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SlotState;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Wait;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -36,7 +34,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -51,11 +48,8 @@ final class LogicalSlotCopy {
     /// How long a standby may take to reach the consumer of a slot that it copies.
     private static final Duration CATCH_UP = Duration.ofSeconds(30);
 
-    private final TimeSource time;
-    private final Supplier<ServerSettings> settings;
-    private final Supplier<Map<String, SlotDefinition>> definitions;
-    private final DataDirectory data;
-    private final ControlFile control;
+    private final PgInstance instance;
+
     private final KeptSession sql;
     private final Logins logins;
     private final Actions actions;
@@ -65,20 +59,9 @@ final class LogicalSlotCopy {
     /// The slots that can be copied, and the WAL that they need.
     private record Fetched(Map<String, Slot> slots, SlotWal wal) {}
 
-    LogicalSlotCopy(
-            TimeSource time,
-            Supplier<ServerSettings> settings,
-            Supplier<Map<String, SlotDefinition>> definitions,
-            DataDirectory data,
-            ControlFile control,
-            KeptSession sql,
-            Logins logins,
-            Actions actions) {
-        this.time = time;
-        this.settings = settings;
-        this.definitions = definitions;
-        this.data = data;
-        this.control = control;
+    LogicalSlotCopy(PgInstance instance, KeptSession sql, Logins logins, Actions actions) {
+        this.instance = instance;
+
         this.sql = sql;
         this.logins = logins;
         this.actions = actions;
@@ -131,7 +114,7 @@ final class LogicalSlotCopy {
 
     /// @throws IOException if no slot can be copied
     private Fetched fetch(Upstream leader, Set<String> names) throws IOException {
-        ServerAddress address = RecoverySettings.address(leader, settings.get());
+        ServerAddress address = RecoverySettings.address(leader, instance.settings());
         if (address == null || literals(names).isEmpty()) {
             throw new IOException("there is no leader to copy slots from");
         }
@@ -143,7 +126,9 @@ final class LogicalSlotCopy {
                             .map(slot -> slot.state().restart())
                             .min(Comparator.naturalOrder())
                             .orElseThrow();
-            return new Fetched(slots, new SlotWal(data, control, logins, address, oldest));
+            return new Fetched(
+                    slots,
+                    new SlotWal(instance.data(), instance.control(), logins, address, oldest));
         } catch (SQLException e) {
             throw new IOException(
                     "could not read the slots from " + address.urlForm() + ": " + Sql.problem(e),
@@ -153,7 +138,7 @@ final class LogicalSlotCopy {
 
     private Map<String, Slot> read(RemoteSession connection, Set<String> names)
             throws IOException, SQLException {
-        boolean synchronizes = data.version().atLeast(170_000);
+        boolean synchronizes = instance.data().version().atLeast(170_000);
         boolean carried = synchronizes && "on".equals(sql.one("SHOW sync_replication_slots"));
         String query =
                 """
@@ -163,12 +148,12 @@ final class LogicalSlotCopy {
                 """
                         .formatted(
                                 synchronizes ? "failover, synced" : "false, false",
-                                SqlProbe.invalidated(data.version().number()),
+                                SqlProbe.invalidated(instance.data().version().number()),
                                 literals(names));
         Map<String, Slot> slots = new TreeMap<>();
         String why = "the leader has no usable slot of that name";
         for (RemoteSession.Row row : connection.rows(query)) {
-            if (definitions.get().get(row.text(0))
+            if (instance.clusterSettings().permanentSlots().get(row.text(0))
                             instanceof SlotDefinition.Logical(String database, String plugin, _)
                     && !(database.equals(row.text(5)) && plugin.equals(row.text(2)))) {
                 why = "the leader's slot has another database or plugin than its definition";
@@ -216,7 +201,7 @@ final class LogicalSlotCopy {
     /// a slot that is ahead of its WAL would skip the new changes up to there.
     private void awaitWal(Map<String, Slot> slots)
             throws IOException, SQLException, InterruptedException {
-        Deadline by = Deadline.after(time, CATCH_UP);
+        Deadline by = Deadline.after(instance.time(), CATCH_UP);
         for (Map.Entry<String, Slot> slot : slots.entrySet()) {
             Lsn confirmed = slot.getValue().snapshots().confirmed();
             if (!Wait.until(by, POLL, () -> SlotWal.hasReceived(sql, confirmed))) {
@@ -226,13 +211,13 @@ final class LogicalSlotCopy {
     }
 
     private TaskResult install(Fetched fetched) throws InterruptedException {
-        Path directory = data.file("pg_replslot");
+        Path directory = instance.data().file("pg_replslot");
         try {
             // The shutdown has performed a restartpoint, which removes old WAL.
             fetched.wal().download();
             fetched.wal().install();
             for (Map.Entry<String, Slot> slot : fetched.slots().entrySet()) {
-                slot.getValue().snapshots().install(data);
+                slot.getValue().snapshots().install(instance.data());
                 install(directory, slot.getKey(), slot.getValue().state().bytes());
             }
             DurableFiles.sync(directory);

@@ -15,27 +15,22 @@ import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.SlotRecord;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.config.Configuration;
 import io.tamada.pg.config.file.AutoConf;
-import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.Programs;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.SqlProbe;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The replication of the local server: its slots, its upstream and its synchronous standbys.
@@ -54,9 +49,8 @@ public final class Replication {
         void run() throws InterruptedException;
     }
 
-    private final TimeSource time;
-    private final DataDirectory data;
-    private final OrderedSettings ordered;
+    private final PgInstance instance;
+
     private final Configuration configuration;
     private final SlotRecordFile record;
     private final IdleSlots idle = new IdleSlots();
@@ -73,10 +67,7 @@ public final class Replication {
 
     public Replication(
             Background background,
-            Supplier<ServerSettings> settings,
-            DataDirectory data,
-            ControlFile control,
-            Programs programs,
+            PgInstance instance,
             Logins logins,
             KeptSession sql,
             Checkpointer checkpointer,
@@ -86,30 +77,21 @@ public final class Replication {
             Configuration configuration,
             RoleCallbacks callbacks,
             Actions actions) {
-        time = background.time();
-        this.data = data;
-        this.ordered = ordered;
+        this.instance = instance;
+
         this.configuration = configuration;
-        record = new SlotRecordFile(data);
+        record = new SlotRecordFile(instance.data());
         slots = new ReplicationSlots(background, sql, logins, actions);
-        copies =
-                new LogicalSlotCopy(
-                        time,
-                        settings,
-                        () -> ordered.cluster().permanentSlots(),
-                        data,
-                        control,
-                        sql,
-                        logins,
-                        actions);
-        check = new CopyCheck(background, settings, data, sql, logins, actions);
-        source = new ReplicationSource(data, programs, role, configuration, callbacks);
+        copies = new LogicalSlotCopy(instance, sql, logins, actions);
+        check = new CopyCheck(background, instance, sql, logins, actions);
+        source = new ReplicationSource(instance, role, configuration, callbacks);
         commits = new WaitingCommits(background, sql, checkpointer, actions, CommitRelease::pause);
-        consumers = new ConsumerWatch(background, sql, new AutoConf(data), configuration::passOver);
+        consumers =
+                new ConsumerWatch(
+                        background, sql, new AutoConf(instance.data()), configuration::passOver);
         names =
                 new SynchronousNames(
-                        time,
-                        data,
+                        instance,
                         sql,
                         checkpointer,
                         closed,
@@ -123,20 +105,20 @@ public final class Replication {
     ///
     /// @param bootstrapping whether the cluster is being created on this server
     public void observe(LocalPostgres seen, boolean bootstrapping) {
-        ClusterSettings cluster = ordered.cluster();
+        ClusterSettings cluster = instance.clusterSettings();
         record.update(seen, bootstrapping ? cluster.permanentSlots().keySet() : Set.of());
         idle.update(
                 seen,
                 (name, slot) -> IdleSlots.owner(name, slot, cluster, record.current()),
-                () -> data.walDirectory().toFile().getUsableSpace(),
-                time.nanos());
+                () -> instance.data().walDirectory().toFile().getUsableSpace(),
+                instance.time().nanos());
     }
 
     /// Takes note of a probe that the server has answered.
     public void answered(SqlProbe.Facts facts) {
         configuration.answered(facts);
-        consumers.answered(facts, ordered.cluster());
-        check.answered(facts, SlotNames.logical(ordered.cluster()));
+        consumers.answered(facts, instance.clusterSettings());
+        check.answered(facts, SlotNames.logical(instance.clusterSettings()));
     }
 
     /// See [io.tamada.ha.port.PostgresFacts#outdatedSlots].
@@ -147,7 +129,7 @@ public final class Replication {
     /// Returns the permanent logical slots of which a standby has no verified, current copy.
     public List<String> missingCopies(LocalPostgres.Standby standby) {
         Map<String, SlotFacts> here = standby.server().slots();
-        return SlotNames.logical(ordered.cluster()).stream()
+        return SlotNames.logical(instance.clusterSettings()).stream()
                 .filter(name -> {
                     SlotFacts slot = here.get(name);
                     return slot == null
@@ -174,7 +156,7 @@ public final class Replication {
     /// Returns a standby's slots with the unverified copies marked.
     public Map<String, SlotFacts> marked(
             Map<String, SlotFacts> found, @Nullable Timeline timeline) {
-        return check.marked(found, ordered.cluster().permanentSlots().keySet(), timeline);
+        return check.marked(found, instance.clusterSettings().permanentSlots().keySet(), timeline);
     }
 
     public SlotRecord slotRecord() {
@@ -212,7 +194,7 @@ public final class Replication {
         boolean logical =
                 plan.wanted().values().stream()
                         .anyMatch(slot -> slot.definition() instanceof SlotDefinition.Logical);
-        configuration.needFeedback(logical && data.hasStandbySignal());
+        configuration.needFeedback(logical && instance.data().hasStandbySignal());
         record.planned(plan);
         String failure = copyFailure;
         OrderResult result = slots.sync(plan, record.probed(), failure, by);

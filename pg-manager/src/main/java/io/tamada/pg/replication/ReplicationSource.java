@@ -6,9 +6,8 @@ import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.config.ConfigEdit;
 import io.tamada.pg.config.Configuration;
-import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.Programs;
 import io.tamada.pg.hooks.RoleCallbacks;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.PgVersion;
@@ -19,20 +18,17 @@ import java.sql.SQLException;
 /// Points a running standby at its source.
 final class ReplicationSource {
 
-    private final DataDirectory data;
-    private final Programs programs;
+    private final PgInstance instance;
     private final ServerRole serverRole;
     private final Configuration configuration;
     private final RoleCallbacks callbacks;
 
     ReplicationSource(
-            DataDirectory data,
-            Programs programs,
+            PgInstance instance,
             ServerRole serverRole,
             Configuration configuration,
             RoleCallbacks callbacks) {
-        this.data = data;
-        this.programs = programs;
+        this.instance = instance;
         this.serverRole = serverRole;
         this.configuration = configuration;
         this.callbacks = callbacks;
@@ -40,7 +36,7 @@ final class ReplicationSource {
 
     OrderResult follow(Upstream upstream, boolean leading, Deadline by)
             throws InterruptedException {
-        if (!data.hasStandbySignal()) {
+        if (!instance.data().hasStandbySignal()) {
             return new OrderResult.NeedsRestart("the server was not started as a standby");
         }
         RecoverySettings recovery = configuration.recoveryFor(upstream, leading);
@@ -52,7 +48,7 @@ final class ReplicationSource {
     private OrderResult follow(
             ConfigEdit edit, RecoverySettings recovery, ServerRole.Source source, Deadline by)
             throws InterruptedException {
-        PgVersion version = programs.version();
+        PgVersion version = instance.programs().version();
         MemberRole role = source.role();
         try {
             boolean runs = configuration.follows(recovery);
@@ -84,7 +80,7 @@ final class ReplicationSource {
     private OrderResult followWhenStarted(
             ConfigEdit edit, RecoverySettings recovery, ServerRole.Source source)
             throws InterruptedException {
-        if (!programs.version().atLeast(130_000)) {
+        if (!instance.programs().version().atLeast(130_000)) {
             return new OrderResult.NeedsRestart(
                     "changing the replication source requires a restart before PostgreSQL 13");
         }

@@ -3,15 +3,14 @@ package io.tamada.pg.replication;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.time.Deadline;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.config.ConfigEdit;
 import io.tamada.pg.config.Configuration;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.os.Wait;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
@@ -28,8 +27,7 @@ final class SynchronousNames {
             new OrderResult.Failed(
                     "synchronous_standby_names takes effect after the current checkpoint");
 
-    private final TimeSource time;
-    private final DataDirectory data;
+    private final PgInstance instance;
     private final KeptSession sql;
     private final Checkpointer checkpointer;
     private final ClosedStandby closed;
@@ -39,8 +37,7 @@ final class SynchronousNames {
     private final WaitingCommits commits;
 
     SynchronousNames(
-            TimeSource time,
-            DataDirectory data,
+            PgInstance instance,
             KeptSession sql,
             Checkpointer checkpointer,
             ClosedStandby closed,
@@ -48,8 +45,7 @@ final class SynchronousNames {
             Configuration configuration,
             RoleCallbacks callbacks,
             WaitingCommits commits) {
-        this.time = time;
-        this.data = data;
+        this.instance = instance;
         this.sql = sql;
         this.checkpointer = checkpointer;
         this.closed = closed;
@@ -74,9 +70,9 @@ final class SynchronousNames {
                     orders.cluster().replication() instanceof ReplicationMode.Asynchronous;
             orders.useSynchronousNames(usersOwn ? null : ordered);
             // Clients wait for this before a promotion, and usually there is nothing to write.
-            boolean unchanged = usersOwn && before == null && data.hasRecoverySignal();
+            boolean unchanged = usersOwn && before == null && instance.data().hasRecoverySignal();
             if (!configuration.isReady()) {
-                return closed.examine(time.nanos()) == null
+                return closed.examine(instance.time().nanos()) == null
                         ? OrderResult.DONE
                         : putInForceUnseen(edit, by);
             }
@@ -94,7 +90,7 @@ final class SynchronousNames {
 
     private OrderResult putInForce(ConfigEdit edit, String ordered, Deadline by)
             throws IOException, SQLException, InterruptedException {
-        boolean standby = data.hasRecoverySignal();
+        boolean standby = instance.data().hasRecoverySignal();
         ConfigEdit.Written written = edit.rewrite();
         edit.removeSyncOverride();
         String names =

@@ -1,10 +1,11 @@
 package io.tamada.pg.archive;
 
+import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.os.Background;
-import io.tamada.pg.server.OrderedSettings;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRole;
 
 /// The archive of a test's server, apart from its manager and with a clock of its own.
@@ -18,31 +19,23 @@ final class TestArchive {
     static Archive of(ServerParts site, TimeSource time) {
         return new Archive(
                 new Background(time),
-                () -> site.settings,
-                site.data,
-                site.control,
-                site.postmaster,
-                site.files,
-                site.programs,
+                instance(site, time),
                 site.runner,
                 site.logins,
-                new OrderedSettings(),
                 new ServerRole(),
                 site.actions);
+    }
+
+    private static PgInstance instance(ServerParts site, TimeSource time) {
+        return new PgInstance(
+                () -> site.settings, () -> ClusterSettings.DEFAULT, time, site.runner);
     }
 
     static ArchiveCheck check(TestServer server, TimeSource time) {
         var site = server.site();
         return new ArchiveCheck(
                 new Background(time),
-                () -> site.settings,
-                site.data,
-                new ArchiveCommands(
-                        () -> site.settings,
-                        site.data,
-                        site.files,
-                        site.programs,
-                        site.runner,
-                        null));
+                instance(site, time),
+                new ArchiveCommands(instance(site, time), site.runner, null));
     }
 }

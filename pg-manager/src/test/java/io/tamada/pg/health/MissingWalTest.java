@@ -157,12 +157,9 @@ class MissingWalTest {
         MissingWalDetector detector =
                 new MissingWalDetector(
                         new Background(TestServer.TIME),
-                        () -> site.settings,
-                        site.data,
-                        site.files,
-                        site.control,
+                        site.instance,
                         site.logins,
-                        new LocalWal(site.data, site.files, site.postmaster, site.sql),
+                        new LocalWal(site.instance, site.sql),
                         new Changes());
         MissingWalDetector.Source source =
                 new MissingWalDetector.Source(
