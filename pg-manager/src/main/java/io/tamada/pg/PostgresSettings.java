@@ -81,19 +81,19 @@ public final class PostgresSettings {
 
     /// Returns the value of `use_pg_rewind`.
     public boolean useRewind() {
-        return server.useRewind();
+        return server.repair.useRewind();
     }
 
     public boolean removeDataOnRewindFailure() {
-        return server.removeDataOnRewindFailure();
+        return server.repair.removeDataOnRewindFailure();
     }
 
     public boolean removeDataOnDivergedTimelines() {
-        return server.removeDataOnDivergedTimelines();
+        return server.repair.removeDataOnDivergedTimelines();
     }
 
     public boolean removeDataOnMissingWal() {
-        return server.removeDataOnMissingWal();
+        return server.repair.removeDataOnMissingWal();
     }
 
     /// Whether at least one replica creation method works without a running source server.

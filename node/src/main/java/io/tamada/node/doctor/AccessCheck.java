@@ -84,7 +84,7 @@ final class AccessCheck implements Check {
         }
         for (String host : hosts(context)) {
             connection(source, rules, host, settings.replication, Purpose.STREAM, found);
-            if (settings.useRewind) {
+            if (settings.repair.useRewind()) {
                 connection(source, rules, host, logins.rewindRole(), Purpose.REWIND, found);
             }
         }

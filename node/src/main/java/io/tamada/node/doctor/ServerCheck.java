@@ -72,7 +72,7 @@ final class ServerCheck implements Check {
                     return;
                 }
                 replicationRole(sql);
-                if (settings.useRewind && "off".equals(sql.one("SHOW full_page_writes"))) {
+                if (settings.repair.useRewind() && "off".equals(sql.one("SHOW full_page_writes"))) {
                     found.add(
                             Topic.REWIND.warning(
                                     "full_page_writes is off",

@@ -78,7 +78,7 @@ public final class Callbacks {
     }
 
     private static String configured(ServerSettings settings, Event event) {
-        return settings.callbacks.getOrDefault(event.text(), "");
+        return settings.hooks.callbacks().getOrDefault(event.text(), "");
     }
 
     private void run(ServerSettings settings, Notice notice) {

@@ -25,7 +25,7 @@ public final class TaskScripts {
 
     /// A failure is only logged.
     public void beforeStop() throws InterruptedException {
-        String problem = run("before_stop", settings.get().beforeStop, () -> {});
+        String problem = run("before_stop", settings.get().hooks.beforeStop(), () -> {});
         if (problem != null) {
             LOG.log(System.Logger.Level.WARNING, problem);
         }
@@ -33,7 +33,10 @@ public final class TaskScripts {
 
     /// @return null if the promotion may go on, otherwise how the script has failed
     public @Nullable String prePromote(TaskProgress progress) throws InterruptedException {
-        return run("pre_promote", settings.get().prePromote, () -> progress.detail("pre_promote"));
+        return run(
+                "pre_promote",
+                settings.get().hooks.prePromote(),
+                () -> progress.detail("pre_promote"));
     }
 
     private @Nullable String run(String name, @Nullable String script, Runnable begins)

@@ -188,8 +188,8 @@ final class Rewind {
     private void failOnObstacle(Optional<Finding> obstacle) throws StepFailed {
         if (obstacle.isPresent()) {
             boolean mayClone =
-                    instance.settings().removeDataOnRewindFailure
-                            || instance.settings().removeDataOnDivergedTimelines;
+                    instance.settings().repair.removeDataOnRewindFailure()
+                            || instance.settings().repair.removeDataOnDivergedTimelines();
             throw new StepFailed(obstacle.get().text(), !mayClone);
         }
     }
@@ -384,13 +384,14 @@ final class Rewind {
             argv.add("--config-file=" + files.conf());
         }
         argv.addAll(List.of("-D", data.root().toString(), "--source-server", login.conninfo()));
-        for (String name : instance.settings().rewindOptions.forbidden(FORBIDDEN_OPTIONS)) {
+        for (String name :
+                instance.settings().repair.rewindOptions().forbidden(FORBIDDEN_OPTIONS)) {
             LOG.log(
                     System.Logger.Level.ERROR,
                     "postgresql.rewind: option {0} is not allowed and is ignored",
                     name);
         }
-        argv.addAll(instance.settings().rewindOptions.arguments(FORBIDDEN_OPTIONS));
+        argv.addAll(instance.settings().repair.rewindOptions().arguments(FORBIDDEN_OPTIONS));
         // The rewind counts as finished only when its result is on disk.
         argv.removeIf("--no-sync"::equals);
         return Command.of(argv).with(login.environment()).with("LANG", "C").with("LC_ALL", "C");

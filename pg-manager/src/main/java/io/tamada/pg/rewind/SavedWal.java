@@ -293,14 +293,14 @@ final class SavedWal {
     }
 
     private boolean isConfigured(Path place) {
-        return place.equals(settings.keepDivergedWal);
+        return place.equals(settings.repair.keepDivergedWal());
     }
 
     private SidePlaces places() {
         return new SidePlaces(
                 data,
                 Stream.concat(
-                                Stream.ofNullable(settings.keepDivergedWal),
+                                Stream.ofNullable(settings.repair.keepDivergedWal()),
                                 SidePlaces.ofLarge(SideFile.DIVERGED_WAL, settings).all().stream())
                         .distinct()
                         .toList());

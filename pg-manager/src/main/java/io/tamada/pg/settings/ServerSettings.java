@@ -71,21 +71,12 @@ public final class ServerSettings {
     public final Map<String, String> recoveryConf;
     public final List<ReplicaMethod> replicaMethods;
     public final Map<String, ReplicaMethod> namedMethods;
-    public final boolean useRewind;
-    public final ProgramOptions rewindOptions;
-    public final boolean removeDataOnRewindFailure;
-    public final boolean removeDataOnDivergedTimelines;
-    public final boolean removeDataOnMissingWal;
+    public final RepairSettings repair;
 
     /// Whether a change is held back if it fails a `TrialStart` or would lock out a connection.
     public final boolean trialStart;
 
-    /// The directory for diverged WAL, saved before it is discarded; null for the default places.
-    public final @Nullable Path keepDivergedWal;
-
-    public final Map<String, String> callbacks;
-    public final @Nullable String prePromote;
-    public final @Nullable String beforeStop;
+    public final HookSettings hooks;
     public final Duration startTimeout;
     public final @Nullable String krbsrvname;
     public final BootstrapSettings bootstrap;
@@ -173,24 +164,9 @@ public final class ServerSettings {
                         namedMethods.put(key, ReplicaMethod.of(key, tree));
                     }
                 });
-        useRewind = tree.flag(PostgresKeys.USE_PG_REWIND);
-        rewindOptions = tree.options("rewind");
-        removeDataOnRewindFailure = tree.flag(PostgresKeys.REMOVE_DATA_DIRECTORY_ON_REWIND_FAILURE);
-        removeDataOnDivergedTimelines =
-                tree.flag(PostgresKeys.REMOVE_DATA_DIRECTORY_ON_DIVERGED_TIMELINES);
-        removeDataOnMissingWal = tree.flag(PostgresKeys.REMOVE_DATA_DIRECTORY_ON_MISSING_WAL);
+        repair = RepairSettings.of(tree, dataDir);
         trialStart = tree.flag(PostgresKeys.TRIAL_START);
-        String keep = tree.text("keep_diverged_wal");
-        keepDivergedWal = keep == null || keep.isBlank() ? null : Path.of(keep);
-        if (keepDivergedWal != null
-                && (!keepDivergedWal.isAbsolute() || keepDivergedWal.startsWith(dataDir))) {
-            throw tree.wrong(
-                    "keep_diverged_wal", keep, "an absolute path outside the data directory");
-        }
-        callbacks = tree.texts("callbacks");
-        callbacks.keySet().forEach(event -> tree.section("callbacks").command(event));
-        prePromote = tree.command("pre_promote");
-        beforeStop = tree.command("before_stop");
+        hooks = HookSettings.of(tree);
         startTimeout = Duration.ofSeconds(tree.integer(PostgresKeys.PG_CTL_TIMEOUT));
         krbsrvname = tree.text("krbsrvname");
         this.bootstrap = BootstrapSettings.of(new SettingsTree("bootstrap", givenBootstrap));
@@ -303,23 +279,6 @@ public final class ServerSettings {
     /// Returns the name of the PostgreSQL server executable, as shown in the process list.
     public String serverProgram() {
         return binNames.getOrDefault("postgres", "postgres");
-    }
-
-    /// Returns the value of `use_pg_rewind`.
-    public boolean useRewind() {
-        return useRewind;
-    }
-
-    public boolean removeDataOnRewindFailure() {
-        return removeDataOnRewindFailure;
-    }
-
-    public boolean removeDataOnDivergedTimelines() {
-        return removeDataOnDivergedTimelines;
-    }
-
-    public boolean removeDataOnMissingWal() {
-        return removeDataOnMissingWal;
     }
 
     /// Whether at least one replica creation method works without a running source server.

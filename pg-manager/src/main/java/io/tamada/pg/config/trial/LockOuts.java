@@ -55,7 +55,7 @@ record LockOuts(@Nullable String total, List<String> partial) {
         if (!lost.isEmpty() && lost.size() == standbys.size()) {
             return new LockOuts(lost.getFirst(), List.of());
         }
-        if (settings.useRewind) {
+        if (settings.repair.useRewind()) {
             members.stream()
                     .map(host ->
                             lost(
