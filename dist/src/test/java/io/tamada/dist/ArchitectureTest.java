@@ -178,7 +178,16 @@ class ArchitectureTest {
                     "upgrade");
 
     private static final Set<String> SUBJECTS =
-            Set.of("data", "archive", "replication", "config", "config.trial", "login");
+            Set.of(
+                    "data",
+                    "archive",
+                    "replication",
+                    "config",
+                    "config.trial",
+                    "login",
+                    "task",
+                    "rewind",
+                    "bootstrap");
 
     private static final Set<String> ENTRY_CLASSES =
             Set.of(
@@ -188,6 +197,9 @@ class ArchitectureTest {
                     "Configuration",
                     "Trials",
                     "Logins",
+                    "ServerControl",
+                    "Rejoin",
+                    "Bootstrap",
                     // What they return for one operation.
                     "DataReplacement",
                     "PromotionWait",

@@ -169,7 +169,6 @@ final class Wiring {
                         archive,
                         configuration,
                         target,
-                        orphans,
                         writers,
                         closed,
                         checkpointer,

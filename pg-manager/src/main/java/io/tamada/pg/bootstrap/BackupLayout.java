@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param wal the WAL directory; null if it is inside the data directory
 /// @param arguments the `pg_basebackup` arguments needed in addition to the user's options
-public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<String> arguments) {
+record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<String> arguments) {
 
     private static final System.Logger LOG = System.getLogger(BackupLayout.class.getName());
 
@@ -105,7 +105,7 @@ public record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<Stri
     }
 
     /// Finds why `pg_basebackup` would reject a directory even after the data is deleted.
-    public Optional<Finding> obstacle(Path root, Intent intent) throws IOException {
+    Optional<Finding> obstacle(Path root, Intent intent) throws IOException {
         Optional<Finding> mounted = mountPoint(root);
         if (mounted.isPresent()) {
             return mounted;

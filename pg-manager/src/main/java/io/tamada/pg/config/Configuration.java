@@ -79,7 +79,7 @@ public final class Configuration implements AutoCloseable {
     private final StandbySettings standby;
     private final HeldBackCommits heldBack;
     private final ConfigWriter writer;
-    private final Starts starts;
+    private final StartAttempts attempts;
     private final RestartCheck restart;
     private final Reconciler rewrites;
 
@@ -130,7 +130,7 @@ public final class Configuration implements AutoCloseable {
                         sql,
                         ordered,
                         state);
-        starts = new Starts(lastGood, instance.programs(), bootstrapping);
+        attempts = new StartAttempts(lastGood, instance.programs(), bootstrapping);
         restart = new RestartCheck(instance, unwritable, sql, trials, role);
         rewrites =
                 new Reconciler(
@@ -157,7 +157,7 @@ public final class Configuration implements AutoCloseable {
                 && !(crashed && trials.verdict(role.current()) != null)) {
             trials.awaitVerdict(Deadline.after(instance.time(), TRIAL_WAIT));
         }
-        TaskResult result = starts.run(start);
+        TaskResult result = attempts.run(start);
         if (result instanceof TaskResult.Failed
                 && RecoverySettings.readsArchive(instance.settings(), ordered.cluster())) {
             // The program of restore_command may have been removed since its trial.

@@ -1,5 +1,6 @@
 package io.tamada.pg.rewind;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
@@ -7,6 +8,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.format.WalRecords.Commit;
 import io.tamada.pg.format.WalSegment;
+import io.tamada.pg.server.ServerAlarms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The transactions that a stopped server has committed or prepared after a divergence point. They
@@ -68,7 +71,7 @@ final class LostCommits implements AutoCloseable {
             }
         }
         try {
-            lost.gap = lost.read();
+            lost.gap = lost.read().map(Finding::text).orElse(null);
             return lost;
         } catch (InterruptedException | RuntimeException e) {
             lost.close();
@@ -167,17 +170,17 @@ final class LostCommits implements AutoCloseable {
 
     /// The server may have been on several timelines after the divergence point.
     ///
-    /// @return why some WAL could not be read; null if all was
-    private @Nullable String read() throws InterruptedException {
+    /// @return why some WAL could not be read
+    private Optional<Finding> read() throws InterruptedException {
         Lsn from = fork.at();
-        String problem = null;
+        Optional<Finding> problem = Optional.empty();
         TimelineHistory history =
                 Objects.requireNonNullElse(
                         data.effectiveHistory(wal.timeline()), TimelineHistory.EMPTY);
         for (TimelineHistory.Switch ended : history.switches()) {
             if (!ended.parent().isBefore(fork.timeline()) && ended.at().isAfter(from)) {
-                String found = read(ended.parent(), from, ended.at());
-                problem = found != null ? found : problem;
+                Optional<Finding> found = read(ended.parent(), from, ended.at());
+                problem = found.isPresent() ? found : problem;
                 // A promotion renames the last segment for the archive, and copies it to the next
                 // timeline.
                 WalSegment cut =
@@ -185,12 +188,12 @@ final class LostCommits implements AutoCloseable {
                 from = written.contains(cut) ? ended.at() : Lsn.max(from, cut.start());
             }
         }
-        String found = read(wal.timeline(), from, null);
-        return found != null ? found : problem;
+        Optional<Finding> found = read(wal.timeline(), from, null);
+        return found.isPresent() ? found : problem;
     }
 
     /// @param end null for the end of the WAL
-    private @Nullable String read(Timeline timeline, Lsn from, @Nullable Lsn end)
+    private Optional<Finding> read(Timeline timeline, Lsn from, @Nullable Lsn end)
             throws InterruptedException {
         Lsn needed = Objects.requireNonNullElse(end, wal.known());
         WalSegment first =
@@ -201,7 +204,7 @@ final class LostCommits implements AutoCloseable {
                         .findFirst()
                         .orElse(null);
         if (first == null) {
-            return from.isBefore(needed) ? missing(timeline, from) : null;
+            return from.isBefore(needed) ? missing(timeline, from) : Optional.empty();
         }
         WalSegment last = first.lastIn(data.walDirectory(), end);
         WalRecords.Unread unread =
@@ -216,14 +219,21 @@ final class LostCommits implements AutoCloseable {
             return missing(timeline, from);
         }
         if (unread == null) {
-            return last.end().isBefore(needed) ? missing(timeline, last.end()) : null;
+            return last.end().isBefore(needed) ? missing(timeline, last.end()) : Optional.empty();
         }
         Lsn reached = unread.from();
-        return reached != null && !reached.isBefore(needed) ? null : unread.problem();
+        return reached != null && !reached.isBefore(needed)
+                ? Optional.empty()
+                : unreadable(unread.problem());
     }
 
-    private String missing(Timeline timeline, Lsn position) {
-        return "could not find the segment "
-                + WalSegment.name(timeline, position, wal.segmentSize());
+    private Optional<Finding> missing(Timeline timeline, Lsn position) {
+        return unreadable(
+                "could not find the segment "
+                        + WalSegment.name(timeline, position, wal.segmentSize()));
+    }
+
+    private static Optional<Finding> unreadable(String problem) {
+        return Optional.of(ServerAlarms.COMMITS_LOST.finding(problem, ""));
     }
 }

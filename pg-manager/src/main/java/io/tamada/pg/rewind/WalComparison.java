@@ -1,11 +1,14 @@
 package io.tamada.pg.rewind;
 
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.port.Divergence;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether the local WAL is a prefix of a primary's history, from what was read on both.
@@ -148,10 +151,11 @@ public record WalComparison(Local local, @Nullable TimelineHistory ours, Source 
                             + " is ahead of the source's timeline "
                             + source.timeline);
         }
-        String branch = otherBranch(ours, source.history);
-        return branch == null
+        Optional<Finding> branch = otherBranch(ours, source.history);
+        return branch.isEmpty()
                 ? null
-                : new Divergence.Diverged(branch, !source.timeline.equals(local.timeline));
+                : new Divergence.Diverged(
+                        branch.get().text(), !source.timeline.equals(local.timeline));
     }
 
     /// Returns where the source left the local timeline; null if it has not.
@@ -166,26 +170,28 @@ public record WalComparison(Local local, @Nullable TimelineHistory ours, Source 
     /// Compares the histories. Two members can be promoted to the same timeline number if no
     /// standby streamed from the first, and PostgreSQL identifies timelines only by number.
     ///
-    /// @return null if the local history is a prefix of the source's, or if that cannot be
+    /// @return empty if the local history is a prefix of the source's, or if that cannot be
     ///   determined
-    public static @Nullable String otherBranch(
+    public static Optional<Finding> otherBranch(
             @Nullable TimelineHistory ours, TimelineHistory theirs) {
         if (ours == null) {
-            return null;
+            return Optional.empty();
         }
         int shared = Math.min(ours.switches().size(), theirs.switches().size());
         for (int i = 0; i < shared; i++) {
             TimelineHistory.Switch a = ours.switches().get(i);
             TimelineHistory.Switch b = theirs.switches().get(i);
             if (a.parent().equals(b.parent()) && !a.at().equals(b.at())) {
-                return "local timeline "
-                        + a.parent()
-                        + " ended at "
-                        + a.at()
-                        + ", the source's at "
-                        + b.at();
+                String difference =
+                        "local timeline "
+                                + a.parent()
+                                + " ended at "
+                                + a.at()
+                                + ", the source's at "
+                                + b.at();
+                return Optional.of(AlarmCode.DATA_DIVERGED.finding(difference, ""));
             }
         }
-        return null;
+        return Optional.empty();
     }
 }

@@ -24,7 +24,6 @@ import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.Fences;
 import io.tamada.pg.server.FileState;
 import io.tamada.pg.server.HostFaults;
-import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRun;
@@ -62,7 +61,6 @@ public final class ServerControl {
             Archive archive,
             Configuration configuration,
             TargetTimeline target,
-            OrphanedProcesses orphans,
             DataWriters writers,
             ClosedStandby closed,
             Checkpointer checkpointer,
@@ -86,7 +84,6 @@ public final class ServerControl {
                         creation,
                         archive,
                         configuration,
-                        orphans,
                         writers,
                         closed,
                         checkpointer,

@@ -31,7 +31,6 @@ import io.tamada.pg.server.Fences;
 import io.tamada.pg.server.FileState;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.LockFiles;
-import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerLog;
@@ -74,7 +73,6 @@ final class ServerStart {
     private final DataCreation creation;
     private final Archive archive;
     private final Configuration configuration;
-    private final OrphanedProcesses orphans;
     private final DataWriters writers;
     private final ClosedStandby closed;
     private final Checkpointer checkpointer;
@@ -101,7 +99,6 @@ final class ServerStart {
             DataCreation creation,
             Archive archive,
             Configuration configuration,
-            OrphanedProcesses orphans,
             DataWriters writers,
             ClosedStandby closed,
             Checkpointer checkpointer,
@@ -120,7 +117,6 @@ final class ServerStart {
         this.creation = creation;
         this.archive = archive;
         this.configuration = configuration;
-        this.orphans = orphans;
         this.writers = writers;
         this.closed = closed;
         this.checkpointer = checkpointer;
@@ -211,7 +207,7 @@ final class ServerStart {
 
     /// A program such as `pg_rewind` can outlive its task, and still write to the data directory.
     private Optional<Finding> checkNoOtherWriter() {
-        String writer = orphans.on();
+        String writer = store.otherWriter();
         if (writer == null) {
             writers.forget();
         }

@@ -8,7 +8,6 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
-import io.tamada.pg.bootstrap.BackupLayout;
 import io.tamada.pg.settings.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -247,10 +246,6 @@ class DataReplacementTest {
         Path ours = file("space/PG_15_202209061/5/16385");
         Path upgraded = file("space/PG_17_202406281/5/16385");
         link("pg_tblspc/16384", "space");
-        Intent intent = site().store.plan(Intent.Kind.CLONE).intent();
-        BackupLayout layout = new BackupLayout(null, List.of(folder.resolve("space")), List.of());
-        assertThat(layout.obstacle(site().data.root(), intent).orElseThrow().text())
-                .contains("PG_17_202406281");
 
         start(Intent.Kind.CLONE);
 
@@ -295,14 +290,8 @@ class DataReplacementTest {
         Path found = Files.createDirectory(version.resolveSibling("lost+found"));
         Files.setPosixFilePermissions(found, Set.of());
 
-        Intent intent = start(Intent.Kind.CLONE).intent();
+        start(Intent.Kind.CLONE);
 
-        assertThat(
-                        new BackupLayout(null, List.of(), List.of())
-                                .obstacle(site().data.root(), intent)
-                                .orElseThrow()
-                                .text())
-                .contains("lost+found");
         assertThat(found).exists();
         assertThat(version).doesNotExist();
         Files.setPosixFilePermissions(found, PosixFilePermissions.fromString("rwx------"));

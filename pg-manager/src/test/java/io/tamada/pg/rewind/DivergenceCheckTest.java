@@ -19,8 +19,12 @@ final class DivergenceCheckTest {
     void twoTimelinesOfOneNumberThatBeganElsewhereAreToldApart() {
         assertThat(
                         WalComparison.otherBranch(
-                                DataDirectory.parseHistory("1\t0/3000000\tx\n2\t0/5000000\ty\n"),
-                                DataDirectory.parseHistory("1\t0/3000000\tx\n2\t0/4000000\ty\n")))
+                                        DataDirectory.parseHistory(
+                                                "1\t0/3000000\tx\n2\t0/5000000\ty\n"),
+                                        DataDirectory.parseHistory(
+                                                "1\t0/3000000\tx\n2\t0/4000000\ty\n"))
+                                .orElseThrow()
+                                .text())
                 .contains("timeline 2 ended at 0/5000000", "0/4000000");
     }
 
@@ -30,7 +34,7 @@ final class DivergenceCheckTest {
                         WalComparison.otherBranch(
                                 DataDirectory.parseHistory("1\t0/3000000\tx\n"),
                                 DataDirectory.parseHistory("1\t0/3000000\tx\n2\t0/4000000\ty\n")))
-                .isNull();
+                .isEmpty();
     }
 
     @Test
@@ -50,7 +54,7 @@ final class DivergenceCheckTest {
     @Test
     void aMissingHistoryTellsNothing() {
         assertThat(WalComparison.otherBranch(null, DataDirectory.parseHistory("1\t0/3000000\tx\n")))
-                .isNull();
+                .isEmpty();
     }
 
     @Test

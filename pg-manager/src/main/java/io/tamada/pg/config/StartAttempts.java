@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /// Runs the attempts of one start, as [ConfigPlan] decides.
-final class Starts {
+final class StartAttempts {
 
     private static final System.Logger LOG = System.getLogger(Configuration.class.getName());
 
@@ -18,7 +18,7 @@ final class Starts {
     private final Programs programs;
     private final BooleanSupplier bootstrapping;
 
-    Starts(LastGood lastGood, Programs programs, BooleanSupplier bootstrapping) {
+    StartAttempts(LastGood lastGood, Programs programs, BooleanSupplier bootstrapping) {
         this.lastGood = lastGood;
         this.programs = programs;
         this.bootstrapping = bootstrapping;
