@@ -435,7 +435,7 @@ class ArchitectureTest {
         String root = "io.tamada.pg.";
         Pattern writing =
                 Pattern.compile(
-                        "(ConfigFiles|AutoConf)\\.(write|append|mark|save|restore|remove).*");
+                        "(ConfigFileWriter|AutoConf)\\.(write|append|mark|save|restore|remove).*");
         Set<String> forCopies =
                 Set.of(
                         "writeInitialRules",

@@ -8,6 +8,7 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.archive.Archive;
+import io.tamada.pg.config.file.ConfigFileWriter;
 import io.tamada.pg.data.DataCreation;
 import io.tamada.pg.data.DataReplacement;
 import io.tamada.pg.data.DataState;
@@ -33,6 +34,7 @@ import java.util.Optional;
 final class Clone {
 
     private final PgInstance instance;
+    private final ConfigFileWriter fileWriter;
     private final DataStore store;
     private final DataCreation creation;
     private final Archive archive;
@@ -59,6 +61,7 @@ final class Clone {
             ServerRun run,
             ReplicaMethods methods) {
         this.instance = instance;
+        fileWriter = new ConfigFileWriter(instance.files());
         this.store = store;
         this.creation = creation;
         this.archive = archive;
@@ -262,8 +265,8 @@ final class Clone {
         store.copyComplete();
         store.restoreWalLink(replacement);
         store.tidyCopy();
-        instance.files().restoreBackups();
-        instance.files().markStandby(instance.programs().version());
+        fileWriter.restoreBackups();
+        fileWriter.markStandby(instance.programs().version());
         store.commitClone(replacement);
         run.dataReplaced();
         role.hasStandbyData();

@@ -4,7 +4,7 @@ import static io.tamada.pg.settings.BootstrapSettings.CHECKSUMS;
 import static io.tamada.pg.settings.BootstrapSettings.NO_CHECKSUMS;
 
 import io.tamada.ha.model.Finding;
-import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.config.file.ConfigFileWriter;
 import io.tamada.pg.data.DataReplacement;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.hba.InitialRules;
@@ -43,13 +43,13 @@ final class Initdb {
     private final CommandRunner runner;
     private final DataDirectory data;
     private final Binaries binaries;
-    private final ConfigFiles files;
+    private final ConfigFileWriter fileWriter;
 
     Initdb(PgInstance instance, CommandRunner runner) {
         this.runner = runner;
         data = instance.data();
         binaries = instance.binaries();
-        files = instance.files();
+        fileWriter = new ConfigFileWriter(instance.files());
     }
 
     /// Returns why it has failed; empty on success.
@@ -134,6 +134,6 @@ final class Initdb {
                                 storesMd5 ? MD5 : method),
                         settings.bootstrap.hba(),
                         PostgresText.read(data.file("pg_hba.conf")).lines());
-        files.writeInitialRules(rules.hba(), rules.ident());
+        fileWriter.writeInitialRules(rules.hba(), rules.ident());
     }
 }

@@ -8,6 +8,7 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.config.Configuration;
+import io.tamada.pg.config.file.ConfigFileWriter;
 import io.tamada.pg.data.DataReplacement;
 import io.tamada.pg.data.DataState;
 import io.tamada.pg.data.DataStore;
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class NewCluster {
 
     private final PgInstance instance;
+    private final ConfigFileWriter fileWriter;
     private final CommandRunner runner;
     private final Logins logins;
     private final DataStore store;
@@ -63,6 +65,7 @@ final class NewCluster {
             RoleCallbacks callbacks,
             ServerRole role) {
         this.instance = instance;
+        fileWriter = new ConfigFileWriter(instance.files());
         this.runner = runner;
         this.logins = logins;
         this.store = store;
@@ -184,10 +187,10 @@ final class NewCluster {
                             + data.root());
         }
         store.tidyCopy();
-        instance.files().restoreBackups();
+        fileWriter.restoreBackups();
         DynamicCopy.setAside(data.root());
         if (!hasOtherRules(settings)) {
-            instance.files().appendHba(settings.bootstrap.hba());
+            fileWriter.appendHba(settings.bootstrap.hba());
         }
         return Optional.empty();
     }

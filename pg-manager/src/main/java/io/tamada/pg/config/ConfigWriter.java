@@ -2,6 +2,7 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.config.file.AutoConf;
+import io.tamada.pg.config.file.ConfigFileWriter;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Signal;
@@ -44,6 +45,7 @@ final class ConfigWriter {
 
     private final DataDirectory data;
     private final ConfigFiles files;
+    private final ConfigFileWriter fileWriter;
     private final Postmaster postmaster;
     private final KeptSession sql;
     private final OrderedSettings ordered;
@@ -58,6 +60,7 @@ final class ConfigWriter {
             FileState state) {
         this.data = data;
         this.files = files;
+        fileWriter = new ConfigFileWriter(files);
         this.postmaster = postmaster;
         this.sql = sql;
         this.ordered = ordered;
@@ -92,10 +95,10 @@ final class ConfigWriter {
             removeSyncOverride();
         }
         markForReload(
-                files.writeConf(parameters, config.customConf(), recovery, content.version()));
+                fileWriter.writeConf(parameters, config.customConf(), recovery, content.version()));
         state.wrote(recovery == null ? null : recovery.parameters().get("primary_conninfo"));
-        markForReload(files.writeHba(config.hba(), parameters));
-        markForReload(files.writeIdent(config.ident(), parameters));
+        markForReload(fileWriter.writeHba(config.hba(), parameters));
+        markForReload(fileWriter.writeIdent(config.ident(), parameters));
         writeHosts(content);
         written = content;
         List<Path> own = new ArrayList<>(List.of(files.conf()));
@@ -117,7 +120,7 @@ final class ConfigWriter {
         Content before = written;
         if (ServerConfig.hasHostsFile(content.version())) {
             markForReload(
-                    files.writeHosts(content.choice().config().hosts(), content.parameters()));
+                    fileWriter.writeHosts(content.choice().config().hosts(), content.parameters()));
         } else if (namesHosts(content) && (before == null || !namesHosts(before))) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -137,11 +140,11 @@ final class ConfigWriter {
     void writeMarks(@Nullable RecoverySettings recovery, boolean standby, PgVersion version)
             throws IOException {
         markForReload(recovery != null && new AutoConf(data).setsAny(RecoverySettings.NAMES));
-        files.writeRecoveryMarks(recovery, standby, version);
+        fileWriter.writeRecoveryMarks(recovery, standby, version);
     }
 
     void markStandby(PgVersion version) throws IOException {
-        files.markStandby(version);
+        fileWriter.markStandby(version);
     }
 
     /// The WAL receiver reads the password file only when it connects, so a cleaner of temporary
@@ -177,7 +180,7 @@ final class ConfigWriter {
     /// Saves the copies of the files that a clone of this member gets.
     void saveBackups() {
         try {
-            files.saveBackups();
+            fileWriter.saveBackups();
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,

@@ -23,13 +23,13 @@ public enum SideFile {
     CONFIGURATION_COPY(
             INSIDE,
             "*.backup",
-            "ConfigFiles",
+            "ConfigFileWriter",
             new Fates(COPIED, COPIED, COPIED, KEPT),
             "Copies of the configuration files, which replace those that a backup lacks, as with a separate `config_dir`. Whoever can read the data can read them."),
     CONFIGURATION_MODES(
             INSIDE,
             "tamada.config.files",
-            "ConfigFiles",
+            "ConfigFileWriter",
             new Fates(COPIED, COPIED, COPIED, KEPT),
             "The modes of the configuration files."),
     START_RECORD(

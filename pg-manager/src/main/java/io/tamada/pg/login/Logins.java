@@ -1,5 +1,6 @@
 package io.tamada.pg.login;
 
+import io.tamada.pg.config.file.ConfigFileWriter;
 import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.hba.InitialRules;
 import io.tamada.pg.internal.Credentials;
@@ -27,10 +28,12 @@ public final class Logins {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
 
     private final PgInstance instance;
+    private final ConfigFileWriter fileWriter;
     private final Clients clients;
 
     public Logins(PgInstance instance, CommandRunner runner) {
         this.instance = instance;
+        fileWriter = new ConfigFileWriter(instance.files());
         clients = new Clients(instance, runner);
     }
 
@@ -155,13 +158,13 @@ public final class Logins {
     public Connection openRestored(Sql.Target target) throws SQLException {
         return settings().bootstrap.custom() == null
                 ? Sql.open(target)
-                : new TemporaryLogin(instance.files(), instance.postmaster())
+                : new TemporaryLogin(fileWriter, instance.postmaster())
                         .open(target, () -> localAddress(true));
     }
 
     /// Removes the access rule of [#openRestored] that a killed agent has left.
     public void removeTemporaryRule() throws IOException {
-        instance.files().removeTemporaryRule();
+        fileWriter.removeTemporaryRule();
     }
 
     /// Returns the login of one of PostgreSQL's programs.

@@ -1,6 +1,6 @@
 package io.tamada.pg.login;
 
-import io.tamada.pg.config.file.ConfigFiles;
+import io.tamada.pg.config.file.ConfigFileWriter;
 import io.tamada.pg.hba.PeerRule;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.os.Wait;
@@ -24,10 +24,10 @@ final class TemporaryLogin {
     private static final Duration POLL = Duration.ofMillis(20);
     private static final ReentrantLock FILE = new ReentrantLock();
 
-    private final ConfigFiles files;
+    private final ConfigFileWriter files;
     private final Postmaster postmaster;
 
-    TemporaryLogin(ConfigFiles files, Postmaster postmaster) {
+    TemporaryLogin(ConfigFileWriter files, Postmaster postmaster) {
         this.files = files;
         this.postmaster = postmaster;
     }

@@ -2,6 +2,7 @@ package io.tamada.pg.rewind;
 
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.archive.Archive;
+import io.tamada.pg.config.file.ConfigFileWriter;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.DataDirectory;
@@ -29,6 +30,7 @@ final class CrashRecovery {
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"");
 
     private final PgInstance instance;
+    private final ConfigFileWriter fileWriter;
     private final DataStore store;
     private final DataWriters writers;
     private final ServerRun run;
@@ -39,6 +41,7 @@ final class CrashRecovery {
 
     CrashRecovery(PgInstance instance, DataStore store, DataWriters writers, ServerRun run) {
         this.instance = instance;
+        fileWriter = new ConfigFileWriter(instance.files());
         this.store = store;
         this.writers = writers;
         this.run = run;
@@ -68,7 +71,7 @@ final class CrashRecovery {
         try {
             store.closeToOthers();
 
-            files.writeRecoveryMarks(null, false, programs.version());
+            fileWriter.writeRecoveryMarks(null, false, programs.version());
             List<String> argv =
                     new ArrayList<>(
                             List.of(

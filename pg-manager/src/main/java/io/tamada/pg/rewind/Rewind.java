@@ -12,6 +12,7 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.archive.Archive;
+import io.tamada.pg.config.file.ConfigFileWriter;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.data.DataState;
 import io.tamada.pg.data.DataStore;
@@ -78,6 +79,7 @@ final class Rewind {
                     "help");
 
     private final PgInstance instance;
+    private final ConfigFileWriter fileWriter;
     private final DataStore store;
     private final Archive archive;
     private final ServerControl server;
@@ -106,6 +108,7 @@ final class Rewind {
             DivergedWal divergedWal,
             CrashRecovery crashRecovery) {
         this.instance = instance;
+        fileWriter = new ConfigFileWriter(instance.files());
         this.store = store;
         this.archive = archive;
         this.server = server;
@@ -238,7 +241,7 @@ final class Rewind {
         }
         TaskResult recovered = crashRecovery.run();
         try {
-            files.markStandby(programs.version());
+            fileWriter.markStandby(programs.version());
         } catch (IOException e) {
             throw new StepFailed("could not mark the data directory as a standby: " + e, true);
         }
@@ -405,8 +408,8 @@ final class Rewind {
         for (int attempt = 1; ; attempt++) {
             try {
                 store.tidyRewound(formerTimelines);
-                files.restoreBackups();
-                files.markStandby(programs.version());
+                fileWriter.restoreBackups();
+                fileWriter.markStandby(programs.version());
                 store.commitRewind();
                 return;
             } catch (IOException e) {

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 ///
 /// Nearly every class reads these, so they are passed as one value. Whatever changes the server or
 /// the agent's state is a separate parameter, so that a constructor shows what its class can
-/// change. `ArchitectureTest` lists the few classes that may write through [#files] or kill through
-/// [#postmaster].
+/// change. The postmaster is the exception: it can also be signalled, and `ArchitectureTest` lists
+/// the few methods that may kill it.
 public final class PgInstance {
 
     private final Supplier<ServerSettings> settings;

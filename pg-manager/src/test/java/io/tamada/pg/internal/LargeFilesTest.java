@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
+import io.tamada.pg.config.file.ConfigFileWriter;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PostmasterFile;
@@ -68,9 +69,9 @@ class LargeFilesTest {
         Files.writeString(rules, "host all all 10.0.0.1/32 md5\n".repeat(2 * Input.LINES_MAX));
         Files.copy(rules, files.hba());
 
-        files.saveBackups();
+        new ConfigFileWriter(files).saveBackups();
         Files.delete(files.hba());
-        files.restoreBackups();
+        new ConfigFileWriter(files).restoreBackups();
 
         assertThat(Files.mismatch(rules, files.hba())).isEqualTo(-1);
         assertThat(Files.getPosixFilePermissions(files.hba()))

@@ -109,8 +109,8 @@ class ConfigFilesTest {
 
         Parameters parameters = parameters(settings, PG15, MemberRole.PRIMARY, null);
 
-        assertThat(files.writeConf(parameters, null, PG15)).isTrue();
-        assertThat(files.writeConf(parameters, null, PG15)).isFalse();
+        assertThat(new ConfigFileWriter(files).writeConf(parameters, null, PG15)).isTrue();
+        assertThat(new ConfigFileWriter(files).writeConf(parameters, null, PG15)).isFalse();
         expect("primary.conf", folder.resolve("postgresql.conf"));
         assertThat(folder.resolve("postgresql.base.conf")).hasContent("# the original\n");
         assertThat(files.written("log_line_prefix")).isEqualTo("%m 'x\\y' ");
@@ -125,14 +125,15 @@ class ConfigFilesTest {
         ServerSettings settings = settings(Map.of());
         DataDirectory data = new DataDirectory(folder);
         ConfigFiles files = new ConfigFiles(() -> settings, data);
-        files.writeConf(parameters(settings, PG15, MemberRole.PRIMARY, null), null, PG15);
+        new ConfigFileWriter(files)
+                .writeConf(parameters(settings, PG15, MemberRole.PRIMARY, null), null, PG15);
         byte[] latin = "a = 'Jürgen\rx'\r\n".getBytes(StandardCharsets.ISO_8859_1);
         Files.write(files.conf(), latin, StandardOpenOption.APPEND);
         Files.write(files.hba(), latin);
         Path auto = Files.write(folder.resolve("postgresql.auto.conf"), latin);
         Files.writeString(auto, "Work_Mem 5\n", StandardOpenOption.APPEND);
 
-        files.appendHba(List.of("local all all peer"));
+        new ConfigFileWriter(files).appendHba(List.of("local all all peer"));
         new AutoConf(data).remove(Set.of("work_mem"));
 
         assertThat(files.written("port")).isEqualTo("5434");
@@ -172,8 +173,8 @@ class ConfigFilesTest {
                         MemberRole.REPLICA,
                         Map.of("max_connections setting", "200"));
 
-        files.writeConf(parameters, recovery, PG15);
-        files.writeRecoveryMarks(recovery, true, PG15);
+        new ConfigFileWriter(files).writeConf(parameters, recovery, PG15);
+        new ConfigFileWriter(files).writeRecoveryMarks(recovery, true, PG15);
 
         expect("standby.conf", folder.resolve("postgresql.conf"));
         assertThat(folder.resolve("standby.signal")).exists();
@@ -212,7 +213,8 @@ class ConfigFilesTest {
                 settings(Map.of("parameters", Map.of("wal_retrieve_retry_interval", "3s")));
         ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
 
-        files.writeConf(parameters(settings, PG15, MemberRole.REPLICA, null), null, PG15);
+        new ConfigFileWriter(files)
+                .writeConf(parameters(settings, PG15, MemberRole.REPLICA, null), null, PG15);
 
         assertThat(folder.resolve("postgresql.conf"))
                 .content()
@@ -228,15 +230,16 @@ class ConfigFilesTest {
         RecoverySettings recovery =
                 RecoverySettings.standby(settings, ClusterSettings.DEFAULT, old, LEADER, false);
 
-        files.writeConf(parameters(settings, old, MemberRole.REPLICA, null), recovery, old);
-        files.writeRecoveryMarks(recovery, true, old);
+        new ConfigFileWriter(files)
+                .writeConf(parameters(settings, old, MemberRole.REPLICA, null), recovery, old);
+        new ConfigFileWriter(files).writeRecoveryMarks(recovery, true, old);
 
         expect("recovery.conf", folder.resolve("recovery.conf"));
         assertThat(folder.resolve("postgresql.conf"))
                 .content()
                 .doesNotContain("primary_conninfo")
                 .contains("wal_keep_segments");
-        files.writeRecoveryMarks(null, false, old);
+        new ConfigFileWriter(files).writeRecoveryMarks(null, false, old);
         assertThat(folder.resolve("recovery.conf")).doesNotExist();
     }
 
@@ -250,7 +253,7 @@ class ConfigFilesTest {
                 RecoverySettings.standby(
                         settings, ClusterSettings.DEFAULT, PG15, Upstream.none(), false);
 
-        new ConfigFiles(() -> settings, new DataDirectory(folder))
+        new ConfigFileWriter(new ConfigFiles(() -> settings, new DataDirectory(folder)))
                 .writeRecoveryMarks(recovery, true, PG15);
 
         assertThat(folder.resolve("postgresql.auto.conf")).hasContent("work_mem = '5MB'\n");
@@ -268,13 +271,15 @@ class ConfigFilesTest {
         ServerSettings settings = settings(Map.of());
         ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
 
-        files.writeRecoveryMarks(
-                RecoverySettings.standby(settings, ClusterSettings.DEFAULT, PG15, LEADER, false),
-                true,
-                PG15);
-        files.saveBackups();
+        new ConfigFileWriter(files)
+                .writeRecoveryMarks(
+                        RecoverySettings.standby(
+                                settings, ClusterSettings.DEFAULT, PG15, LEADER, false),
+                        true,
+                        PG15);
+        new ConfigFileWriter(files).saveBackups();
         Files.delete(base);
-        files.restoreBackups();
+        new ConfigFileWriter(files).restoreBackups();
 
         assertThat(auto).hasBinaryContent(utf8);
         assertThat(base).hasBinaryContent(latin1);
@@ -347,16 +352,19 @@ class ConfigFilesTest {
         ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
         Parameters own = parameters(settings, PG15, MemberRole.PRIMARY, null);
 
-        assertThat(files.writeHba(null, own)).isFalse();
-        assertThat(files.writeHba(settings.hba.base(), own)).isTrue();
-        assertThat(files.writeHba(null, own)).as("the setting has been removed").isFalse();
+        assertThat(new ConfigFileWriter(files).writeHba(null, own)).isFalse();
+        assertThat(new ConfigFileWriter(files).writeHba(settings.hba.base(), own)).isTrue();
+        assertThat(new ConfigFileWriter(files).writeHba(null, own))
+                .as("the setting has been removed")
+                .isFalse();
         assertThat(folder.resolve("pg_hba.conf")).content().endsWith("local all all trust\n");
 
         ServerSettings elsewhere = settings(Map.of("parameters", Map.of("hba_file", "/etc/hba")));
         assertThat(
-                        files.writeHba(
-                                List.of("x"),
-                                parameters(elsewhere, PG15, MemberRole.PRIMARY, null)))
+                        new ConfigFileWriter(files)
+                                .writeHba(
+                                        List.of("x"),
+                                        parameters(elsewhere, PG15, MemberRole.PRIMARY, null)))
                 .isFalse();
     }
 
@@ -375,9 +383,9 @@ class ConfigFilesTest {
         ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
         Parameters parameters = parameters(settings, PG15, MemberRole.PRIMARY, null);
 
-        files.writeConf(parameters, null, PG15);
+        new ConfigFileWriter(files).writeConf(parameters, null, PG15);
 
-        assertThat(files.writeHba(settings.hba.base(), parameters)).isTrue();
+        assertThat(new ConfigFileWriter(files).writeHba(settings.hba.base(), parameters)).isTrue();
         assertThat(files.written("hba_file")).isEqualTo(etc.resolve("pg_hba.conf").toString());
     }
 
@@ -412,19 +420,22 @@ class ConfigFilesTest {
         ServerSettings settings = settings(Map.of("config_dir", etc.toString()));
         ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
         Parameters parameters = parameters(settings, PG15, MemberRole.PRIMARY, null);
-        files.writeConf(parameters, null, PG15);
+        new ConfigFileWriter(files).writeConf(parameters, null, PG15);
         assertThat(Files.getPosixFilePermissions(files.conf()))
                 .isSubsetOf(Files.getPosixFilePermissions(Files.createFile(etc.resolve("any"))));
-        files.writeHba(List.of("local all all peer"), parameters);
+        new ConfigFileWriter(files).writeHba(List.of("local all all peer"), parameters);
         assertThat(mode(files.hba())).endsWith("---");
 
         Files.setPosixFilePermissions(files.conf(), DurableFiles.OWNER_ONLY);
-        assertThat(files.writeConf(parameters, null, PG15)).isFalse();
-        assertThat(files.writeConf(parameters, new RecoverySettings(Map.of(), ""), PG15)).isTrue();
+        assertThat(new ConfigFileWriter(files).writeConf(parameters, null, PG15)).isFalse();
+        assertThat(
+                        new ConfigFileWriter(files)
+                                .writeConf(parameters, new RecoverySettings(Map.of(), ""), PG15))
+                .isTrue();
         assertThat(mode(files.conf())).isEqualTo("rw-------");
 
         Files.setPosixFilePermissions(files.conf(), PosixFilePermissions.fromString("r--------"));
-        assertThat(files.writeConf(parameters, null, PG15)).isTrue();
+        assertThat(new ConfigFileWriter(files).writeConf(parameters, null, PG15)).isTrue();
         assertThat(mode(files.conf())).isEqualTo("r--------");
 
         for (String secret :
@@ -437,8 +448,11 @@ class ConfigFilesTest {
                         "curl https://a:b@archive/%f")) {
             Files.setPosixFilePermissions(
                     files.conf(), PosixFilePermissions.fromString("rw-r--r--"));
-            files.writeConf(
-                    parameters, new RecoverySettings(Map.of("primary_conninfo", secret), ""), PG15);
+            new ConfigFileWriter(files)
+                    .writeConf(
+                            parameters,
+                            new RecoverySettings(Map.of("primary_conninfo", secret), ""),
+                            PG15);
             assertThat(mode(files.conf())).as(secret).isEqualTo("rw-r-----");
         }
     }
@@ -466,9 +480,12 @@ class ConfigFilesTest {
         Files.setPosixFilePermissions(source.resolve(name), DurableFiles.OWNER_ONLY);
         DataDirectory data = new DataDirectory(folder);
 
-        new ConfigFiles(() -> settings(Map.of("config_dir", source.toString())), data)
+        new ConfigFileWriter(
+                        new ConfigFiles(
+                                () -> settings(Map.of("config_dir", source.toString())), data))
                 .saveBackups();
-        new ConfigFiles(() -> settings(Map.of("config_dir", etc.toString())), data)
+        new ConfigFileWriter(
+                        new ConfigFiles(() -> settings(Map.of("config_dir", etc.toString())), data))
                 .restoreBackups();
 
         assertThat(Files.readAllLines(etc.resolve(name)))

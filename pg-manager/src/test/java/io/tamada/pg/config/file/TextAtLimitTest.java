@@ -95,7 +95,7 @@ class TextAtLimitTest {
         AtLimit.Parser restored =
                 text -> {
                     Files.writeString(data.file("postgresql.conf.backup"), text);
-                    files.restoreBackups();
+                    new ConfigFileWriter(files).restoreBackups();
                     assertThat(files.writtenByAnyAgent("b")).isNotEmpty();
                     Files.move(
                             files.conf(),
