@@ -52,7 +52,7 @@ nightly_backup() {
 drain_by_hand() {
     local host other end
     host=$(primary)
-    other=$(in_order | head -n 1)
+    other=$(in_order | sed -n 1p)
     run "$other" <<<"tamadactl tag demo node$host rack=7 --force; tamadactl drain demo node$host --force"
     [ "$(primary)" != "$host" ] || fail "the drained member leads"
     run "$other" <<<"! tamadactl drain demo node$(primary) --force"
