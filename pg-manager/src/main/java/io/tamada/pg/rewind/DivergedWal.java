@@ -17,6 +17,7 @@ import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.SourceContent;
@@ -43,6 +44,8 @@ final class DivergedWal {
 
     private static final System.Logger LOG = System.getLogger(DivergedWal.class.getName());
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(10);
+
+    /// The interval while there is saved WAL, so that its alarm ends soon after its removal.
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
 
     private volatile ClusterStatus cluster = ClusterStatus.UNKNOWN;
@@ -72,7 +75,7 @@ final class DivergedWal {
         this.records = records;
         this.source = source;
         data = store.directory();
-        job = background.job("saved-wal");
+        job = background.job(JobKind.SAVED_WAL);
     }
 
     /// Finds why a member with these settings has no place for the WAL.
@@ -90,7 +93,7 @@ final class DivergedWal {
     /// @param own the lineage of the local data
     void update(Lineage own) {
         lineage = own;
-        job.poll(LOOK_EVERY, () -> findLost(new SavedWal(settings.get(), store)));
+        job.poll(JobKind.SAVED_WAL.interval(), () -> findLost(new SavedWal(settings.get(), store)));
     }
 
     /// A list can be long, so it is counted only once.
@@ -101,6 +104,9 @@ final class DivergedWal {
             found.put(directory, known != null ? known : SavedWal.count(directory));
         }
         lost = found;
+        if (!found.isEmpty()) {
+            job.dueWithin(LOOK_EVERY);
+        }
     }
 
     List<Finding> problems() {
@@ -327,6 +333,8 @@ final class DivergedWal {
                         e);
             }
             sentence += "; their WAL is not saved: " + Errors.text(e);
+        } finally {
+            job.dueIn(Duration.ZERO);
         }
         LOG.log(acknowledged ? System.Logger.Level.WARNING : System.Logger.Level.INFO, sentence);
         findLost(saved);
