@@ -192,8 +192,12 @@ public final class PostgresManager implements PostgresControl {
         if (ServerRecord.isRunning(parts.instance.data().root())) {
             return null;
         }
-        String obstacle = parts.instance.programs().obstacle();
-        return obstacle != null ? obstacle : parts.store.fillObstacle();
+        return parts.instance
+                .programs()
+                .obstacle()
+                .or(parts.store::fillObstacle)
+                .map(Finding::text)
+                .orElse(null);
     }
 
     /// Returns the URL to publish under these settings. It is [PostgresSettings#connUrl], except
@@ -208,7 +212,7 @@ public final class PostgresManager implements PostgresControl {
     ///
     /// @return why some WAL is not archived; null if all is
     public @Nullable String finishArchiving() throws InterruptedException {
-        return parts.archive.finish();
+        return parts.archive.finish().map(Finding::text).orElse(null);
     }
 
     /// Opens a superuser connection to the running server, for work outside the HA engine.
@@ -399,11 +403,11 @@ public final class PostgresManager implements PostgresControl {
                 // A start as a standby erases the evidence that the server was promoted.
                 parts.origin.flush();
             }
-            String stranger = parts.sources.stranger(task, parts.creation.cluster());
+            Optional<Finding> stranger = parts.sources.stranger(task, parts.creation.cluster());
             TaskResult result =
-                    stranger == null
+                    stranger.isEmpty()
                             ? parts.tasks.run(task, progress)
-                            : new TaskResult.Failed(stranger, true);
+                            : new TaskResult.Failed(stranger.get().text(), true);
             parts.replication.taskEnded(task, result);
             return result;
         } catch (InterruptedException e) {

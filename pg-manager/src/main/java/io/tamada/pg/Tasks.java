@@ -1,5 +1,6 @@
 package io.tamada.pg;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
@@ -13,6 +14,7 @@ import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.task.ServerControl;
 import io.tamada.pg.task.StartMode;
 import java.time.Duration;
+import java.util.Optional;
 
 /// Dispatches the engine's long-running tasks to the components that implement them.
 final class Tasks {
@@ -56,9 +58,9 @@ final class Tasks {
                 task instanceof PostgresTask.Initialize
                         || task instanceof PostgresTask.DiscardBootstrap
                         || task instanceof PostgresTask.Clone;
-        String obstacle = replaces ? orphans.end() : null;
-        if (obstacle != null) {
-            return new TaskResult.Failed(obstacle, true);
+        Optional<Finding> obstacle = replaces ? orphans.end() : Optional.empty();
+        if (obstacle.isPresent()) {
+            return new TaskResult.Failed(obstacle.get().text(), true);
         }
         return switch (task) {
             case PostgresTask.Initialize() -> bootstrap.initialize(progress, fence);
@@ -82,7 +84,7 @@ final class Tasks {
             case PostgresTask.Restart(Upstream upstream, Duration timeout) ->
                     server.restart(upstream, timeout, progress, fence);
             case PostgresTask.Promote order -> {
-                String warning = replication.promotionWarning();
+                String warning = replication.promotionWarning().map(Finding::text).orElse(null);
                 TaskResult result = server.promote(order, progress, fence);
                 yield result.succeeded() ? new TaskResult.Succeeded(warning) : result;
             }

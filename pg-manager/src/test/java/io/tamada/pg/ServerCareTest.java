@@ -56,7 +56,8 @@ class ServerCareTest extends ServerFixture {
             file.setLength(size);
         }
 
-        assertThat(one.manager.facts().storageFault()).isNull();
+        // This starts the periodic work.
+        assertThat(one.look().running()).isNotNull();
 
         TestServer.awaitTrue("a small file", () -> log.toFile().length() < size);
         assertThat(folder.resolve("server.log.1")).hasSize(32 << 20);

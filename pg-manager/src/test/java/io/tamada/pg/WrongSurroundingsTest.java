@@ -185,7 +185,7 @@ class WrongSurroundingsTest {
         Files.delete(programs);
         Files.createSymbolicLink(programs, UnpackedServer.ofThisMachine());
         // Asked first, it begins to look around now and then.
-        assertThat(one.manager.facts().storageFault()).isNull();
+        assertThat(one.look().running()).isNotNull();
         TestServer.awaitTrue("the end of it", () -> one.problems().isEmpty());
         one.succeed(RESTART);
     }

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -178,10 +179,14 @@ public final class Archive implements AutoCloseable {
 
     /// Archives all WAL of the stopped server, up to its shutdown checkpoint.
     ///
-    /// @return null on success or if archiving is off, otherwise the reason
-    public @Nullable String deliverShutdownCheckpoint(StandbyMark mark)
-            throws IOException, InterruptedException {
-        return commands.archiveShutdownCheckpoint(instance.control(), mark);
+    /// @return nothing on success or if archiving is off, otherwise the reason
+    public Optional<Finding> deliverShutdownCheckpoint(StandbyMark mark)
+            throws InterruptedException {
+        try {
+            return commands.archiveShutdownCheckpoint(instance.control(), mark);
+        } catch (IOException e) {
+            return Optional.of(ArchiveCommands.notArchived(e.toString()));
+        }
     }
 
     /// Runs a task while nothing is delivered in the background.
@@ -194,8 +199,8 @@ public final class Archive implements AutoCloseable {
     ///
     /// @param ofCluster false if the data may belong to another cluster
     /// @param source the history that the data will follow; null if it is unknown
-    /// @return null if the WAL may be removed, otherwise the reason and its remedy
-    public @Nullable String rescue(boolean ofCluster, @Nullable SourceHistory source)
+    /// @return nothing if the WAL may be removed, otherwise the reason and its remedy
+    public Optional<Finding> rescue(boolean ofCluster, @Nullable SourceHistory source)
             throws InterruptedException {
         return delivery.rescue(ofCluster, source);
     }
@@ -208,8 +213,8 @@ public final class Archive implements AutoCloseable {
 
     /// Archives what is left when the agent stops. It also works after [#close].
     ///
-    /// @return why some WAL is not archived; null if all is
-    public @Nullable String finish() throws InterruptedException {
+    /// @return why some WAL is not archived; empty if all is
+    public Optional<Finding> finish() throws InterruptedException {
         return delivery.finish();
     }
 

@@ -1,5 +1,7 @@
 package io.tamada.pg.archive;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.config.file.RestoreGate;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,25 +55,25 @@ final class ArchiveCommands {
     /// archive the segment with that record, so a cluster that restores from the archive would be
     /// promoted without it.
     ///
-    /// @return null on success or if archiving is off, otherwise the reason
-    @Nullable String archiveShutdownCheckpoint(ControlFile controlFile, Archive.StandbyMark mark)
+    /// @return nothing on success or if archiving is off, otherwise the reason
+    Optional<Finding> archiveShutdownCheckpoint(ControlFile controlFile, Archive.StandbyMark mark)
             throws IOException, InterruptedException {
         if (!isOn()) {
-            return null;
+            return Optional.empty();
         }
         String command = command();
         if (command.isEmpty()) {
             return instance.programs()
                             .configured(instance.files().conf(), "archive_library")
                             .isEmpty()
-                    ? null
-                    : "the agent cannot run archive_library";
+                    ? Optional.empty()
+                    : Optional.of(notArchived("the agent cannot run archive_library"));
         }
         ControlFile.Read control = controlFile.readAll(Binaries.QUICK);
         String segment =
                 control == null ? null : control.values().get("Latest checkpoint's REDO WAL file");
         if (control == null || segment == null || control.control().shutdown() == null) {
-            return "PostgreSQL did not write a shutdown checkpoint";
+            return Optional.of(notArchived("PostgreSQL did not write a shutdown checkpoint"));
         }
         // The segment must never be continued on this timeline.
         mark.write();
@@ -82,12 +85,18 @@ final class ArchiveCommands {
                             ? archive(command, wal.file(name))
                             : archiveAlone(command, wal.file(name));
             if (problem != null) {
-                return problem;
+                return Optional.of(notArchived(problem));
             }
             wal.markDone(name);
         }
         Files.write(wal.statuses().resolve(segment + ".done"), new byte[0]);
-        return null;
+        return Optional.empty();
+    }
+
+    static Finding notArchived(String cause) {
+        return AlarmCode.NOT_ARCHIVED.finding(
+                "the shutdown checkpoint was not archived (" + cause + ")",
+                "archive the last WAL segments manually before promoting a cluster that restores from the archive");
     }
 
     /// Whether the server's own archiver also runs in a standby.

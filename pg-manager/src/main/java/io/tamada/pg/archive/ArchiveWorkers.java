@@ -1,5 +1,7 @@
 package io.tamada.pg.archive;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.action.Effects;
@@ -10,8 +12,8 @@ import io.tamada.pg.server.ServerProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Ends the workers of pgBackRest's `archive-async`, which outlive their command and the server.
 ///
@@ -26,8 +28,8 @@ final class ArchiveWorkers {
 
     /// For a stopped server whose WAL is about to be replaced.
     ///
-    /// @return null if none is left, otherwise the reason and its remedy
-    static @Nullable String end(DataDirectory data, Actions actions) throws InterruptedException {
+    /// @return nothing if none is left, otherwise the reason and its remedy
+    static Optional<Finding> end(DataDirectory data, Actions actions) throws InterruptedException {
         FileId wal = FileId.of(data.walDirectory());
         List<OsProcess> workers =
                 OsProcess.withArgument("pgbackrest", List.of("archive-push:async")).stream()
@@ -41,11 +43,14 @@ final class ArchiveWorkers {
                         Effects.killTrees(workers));
         for (OsProcess process : all) {
             if (!process.awaitExit(EXIT_WAIT)) {
-                return "pgBackRest still reads the WAL that would be replaced: wait for process %d, or end it"
-                        .formatted(process.pid());
+                return Optional.of(
+                        AlarmCode.WAL_NOT_ARCHIVED.finding(
+                                "pgBackRest still reads the WAL that would be replaced: wait for process %d, or end it"
+                                        .formatted(process.pid()),
+                                ""));
             }
         }
-        return null;
+        return Optional.empty();
     }
 
     /// It is given the WAL directory, or an [Outbox] that may be gone.

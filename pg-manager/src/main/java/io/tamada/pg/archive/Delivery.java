@@ -310,22 +310,26 @@ final class Delivery implements AutoCloseable {
     ///   this archive
     /// @param source the history that the data will follow, whose share of the backlog is first
     ///   offered to the archive; null to use the spool only
-    /// @return null if the WAL may be removed, otherwise the reason and its remedy
-    @Nullable String rescue(boolean ofCluster, @Nullable SourceHistory source)
+    /// @return nothing if the WAL may be removed, otherwise the reason and its remedy
+    Optional<Finding> rescue(boolean ofCluster, @Nullable SourceHistory source)
             throws InterruptedException {
-        String obstacle = moveOut(ofCluster, source);
-        if (obstacle != null) {
+        Optional<Finding> obstacle = moveOut(ofCluster, source);
+        if (obstacle.isPresent()) {
             return obstacle;
         }
         try {
             Outbox.removeAll(data);
         } catch (IOException e) {
-            return "could not remove a temporary directory among the WAL: " + Errors.text(e);
+            return Optional.of(
+                    AlarmCode.WAL_NOT_ARCHIVED.finding(
+                            "could not remove a temporary directory among the WAL: "
+                                    + Errors.text(e),
+                            ""));
         }
         return ArchiveWorkers.end(data, actions);
     }
 
-    private @Nullable String moveOut(boolean ofCluster, @Nullable SourceHistory source)
+    private Optional<Finding> moveOut(boolean ofCluster, @Nullable SourceHistory source)
             throws InterruptedException {
         Backlog backlog = backlog();
         String error = null;
@@ -337,7 +341,7 @@ final class Delivery implements AutoCloseable {
                             "the cluster may use that timeline number for other WAL",
                             backlog::dropUnauthorized);
             if (backlog.waiting().isEmpty() || commands.isOff()) {
-                return null;
+                return Optional.empty();
             }
             if (ofCluster && source != null) {
                 // Whatever needs an answer from the archive can wait in the spool.
@@ -370,14 +374,19 @@ final class Delivery implements AutoCloseable {
                 }
             }
             backlog.prune();
-            return null;
+            return Optional.empty();
         } catch (IOException e) {
-            return "WAL that is not archived would be lost, and could not be copied to %s (%s): %sprovide that directory, or give the WAL up by deleting the .ready files in %s"
-                    .formatted(
-                            Spool.root(data),
-                            Errors.text(e),
-                            error == null ? "" : "repair archiving (" + error + "), ",
-                            backlog.wal.statuses());
+            return Optional.of(
+                    AlarmCode.WAL_NOT_ARCHIVED.finding(
+                            "WAL that is not archived would be lost, and could not be copied to %s (%s): %sprovide that directory, or give the WAL up by deleting the .ready files in %s"
+                                    .formatted(
+                                            Spool.root(data),
+                                            Errors.text(e),
+                                            error == null
+                                                    ? ""
+                                                    : "repair archiving (" + error + "), ",
+                                            backlog.wal.statuses()),
+                            ""));
         }
     }
 
@@ -405,8 +414,8 @@ final class Delivery implements AutoCloseable {
 
     /// Archives what is left when the agent stops, because this host may never return.
     ///
-    /// @return why some WAL is not archived; null if all is
-    @Nullable String finish() throws InterruptedException {
+    /// @return why some WAL is not archived; empty if all is
+    Optional<Finding> finish() throws InterruptedException {
         takeTurn();
         try {
             Backlog backlog = backlog();
@@ -419,7 +428,7 @@ final class Delivery implements AutoCloseable {
                             : null;
             if ((backlog.waiting().isEmpty() && (spool == null || spool.size() == 0))
                     || commands.isOff()) {
-                return null;
+                return Optional.empty();
             }
 
             LOG.log(
@@ -446,16 +455,23 @@ final class Delivery implements AutoCloseable {
             }
             String error = round.error();
             return left.isEmpty()
-                    ? null
-                    : "%d files from %s on are not archived: %s"
-                            .formatted(
-                                    left.size(),
-                                    left.getFirst(),
-                                    error == null
-                                            ? "this member has not followed a later timeline yet"
-                                            : error);
+                    ? Optional.empty()
+                    : Optional.of(
+                            AlarmCode.WAL_NOT_ARCHIVED.finding(
+                                    "%d files from %s on are not archived: %s"
+                                            .formatted(
+                                                    left.size(),
+                                                    left.getFirst(),
+                                                    error == null
+                                                            ? "this member has not followed a later timeline yet"
+                                                            : error),
+                                    ""));
         } catch (IOException e) {
-            return "could not process the WAL that waits for the archive: " + Errors.text(e);
+            return Optional.of(
+                    AlarmCode.WAL_NOT_ARCHIVED.finding(
+                            "could not process the WAL that waits for the archive: "
+                                    + Errors.text(e),
+                            ""));
         } finally {
             turn.release();
         }

@@ -184,9 +184,9 @@ final class BaseBackup {
     /// @return empty if the backup can start, or if there is no data to lose
     Optional<Finding> checkSource(ServerAddress source, ProgramOptions options)
             throws IOException, InterruptedException {
-        String missing = binaries.missing("pg_basebackup");
-        if (missing != null || data.isEmpty()) {
-            return CloneObstacles.of(missing);
+        Optional<Finding> missing = binaries.missing("pg_basebackup");
+        if (missing.isPresent() || data.isEmpty()) {
+            return missing;
         }
 
         Optional<Finding> problem = Optional.empty();

@@ -126,9 +126,9 @@ final class Clone {
         if (!stopped.succeeded()) {
             return stopped;
         }
-        String unarchived = archive.rescue(belongsToCluster(), null);
-        if (unarchived != null) {
-            return new TaskResult.Failed(unarchived, true);
+        Optional<Finding> unarchived = archive.rescue(belongsToCluster(), null);
+        if (unarchived.isPresent()) {
+            return new TaskResult.Failed(unarchived.get().text(), true);
         }
         return makeRoomAndCopy(source, baseBackupOnly, progress);
     }
@@ -152,14 +152,11 @@ final class Clone {
     /// certificates. This follows the checks, because a refused request must not interrupt a
     /// rewind.
     private Optional<Finding> prepareForStop() throws InterruptedException {
-        String problem = postmaster.acceptDirectory();
-        if (problem == null) {
+        Optional<Finding> problem = postmaster.acceptDirectory();
+        if (problem.isEmpty()) {
             problem = orphans.end();
         }
-        if (problem == null) {
-            problem = store.saveHostFiles();
-        }
-        return CloneObstacles.of(problem);
+        return problem.isPresent() ? problem : store.saveHostFiles();
     }
 
     private boolean belongsToCluster() throws InterruptedException {
@@ -226,8 +223,7 @@ final class Clone {
     }
 
     private Optional<Finding> checkProgramsAndDirectory() throws InterruptedException {
-        String problem = instance.programs().obstacle();
-        return CloneObstacles.of(problem != null ? problem : store.fillObstacle());
+        return instance.programs().obstacle().or(store::fillObstacle);
     }
 
     private Optional<Finding> checkServerIsStopped() {

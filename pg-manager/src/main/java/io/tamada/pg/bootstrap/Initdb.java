@@ -66,9 +66,9 @@ final class Initdb {
             return NewCluster.failure(
                     "postgresql.authentication: a user name or password contains a line break or a null character, which libpq's password file cannot hold; remove it");
         }
-        String missing = binaries.missing("initdb");
-        if (missing != null) {
-            return NewCluster.failure(missing);
+        Optional<Finding> missing = binaries.missing("initdb");
+        if (missing.isPresent()) {
+            return missing;
         }
         Credentials superuser = settings.superuser;
         // The caller syncs the whole tree. Only the short option is the same in all versions.

@@ -107,8 +107,7 @@ final class NewCluster {
 
     private Optional<Finding> begin() throws InterruptedException {
         store.forgetCreated();
-        String problem = instance.programs().obstacle();
-        return failure(problem != null ? problem : store.beginBootstrap());
+        return instance.programs().obstacle().or(store::beginBootstrap);
     }
 
     /// After a success, the data is [DataState.Recovering].
@@ -118,9 +117,9 @@ final class NewCluster {
         try (var _ = store.filling()) {
             store.spareInterrupted();
             DataReplacement replacement = store.plan(Intent.Kind.BOOTSTRAP);
-            String obstacle = store.replacementObstacle();
-            if (obstacle != null) {
-                return failure(obstacle);
+            Optional<Finding> obstacle = store.replacementObstacle();
+            if (obstacle.isPresent()) {
+                return obstacle;
             }
             Path wal = custom == null ? settings.bootstrap.initdb().walDirectory() : null;
             replacement.start(

@@ -122,9 +122,7 @@ final class ReplicaMethods {
             BackupLayout layout = baseBackup.layout(address, options, intent);
             Optional<Finding> mounted = layout.mountPoint(data.root());
             Optional<Finding> blocked =
-                    mounted.isPresent()
-                            ? mounted
-                            : CloneObstacles.of(store.roomObstacle(layout.outside(), intent));
+                    mounted.isPresent() ? mounted : store.roomObstacle(layout.outside(), intent);
             return blocked.isPresent() && data.hasData()
                     ? blocked.map(CloneObstacles::dataUnchanged)
                     : baseBackup.checkSource(address, options);

@@ -139,10 +139,10 @@ final class ConfigReport {
             rejected.add(text);
             known.add(text);
         }
-        String obstacle = theirs.obstacle();
-        if (obstacle != null) {
-            rejected.add(obstacle);
-            known.addAll(Stream.ofNullable(programs.obstacle()).toList());
+        Optional<Finding> obstacle = theirs.obstacle();
+        if (obstacle.isPresent()) {
+            rejected.add(obstacle.get().text());
+            programs.obstacle().map(Finding::text).ifPresent(known::add);
         }
         switch (own.outcome()) {
             case TrialOutcome.Passed _ -> {}

@@ -99,7 +99,7 @@ public final class Configuration implements AutoCloseable {
             FileState state,
             ServerRole role,
             BooleanSupplier bootstrapping,
-            Supplier<@Nullable String> unwritable,
+            Supplier<Optional<Finding>> unwritable,
             RoleCallbacks callbacks,
             TargetTimeline target,
             Actions actions,
@@ -262,24 +262,22 @@ public final class Configuration implements AutoCloseable {
 
     // Restarts.
 
-    /// Returns why an operator's restart of the running server must be refused; null if it need not
-    /// be. The files are tried first, as they are now.
-    public @Nullable String restartRefusal() throws InterruptedException {
+    /// Returns why an operator's restart of the running server must be refused; empty if it need
+    /// not be. The files are tried first, as they are now.
+    public Optional<Finding> restartRefusal() throws InterruptedException {
         if (trials.submit(ordered.cluster())) {
             trials.repeat();
         }
         boolean _ = awaitInstalled(Deadline.after(instance.time(), TRIAL_WAIT));
-        String found = restartObstacle();
-        if (found == null) {
-            found = trials.failure(role.current());
-        }
-        return found != null ? found : trials.futility(role.current(), state.pendingRestart());
+        return restartObstacle()
+                .or(() -> trials.failure(role.current()))
+                .or(() -> trials.futility(role.current(), state.pendingRestart()));
     }
 
-    /// Returns why the running server certainly cannot restart; null if no such reason is known.
-    public @Nullable String restartObstacle() throws InterruptedException {
-        if (restart.check() == null) {
-            return null;
+    /// Returns why the running server certainly cannot restart; empty if no such reason is known.
+    public Optional<Finding> restartObstacle() throws InterruptedException {
+        if (restart.check().isEmpty()) {
+            return Optional.empty();
         }
         // The files may still contain settings that have since been corrected.
         catchUp();
@@ -481,7 +479,7 @@ public final class Configuration implements AutoCloseable {
         if (installs) {
             state.requestRewrite();
             catchUp(true);
-        } else if (trials.failure(role.current()) != null && isInService()) {
+        } else if (trials.failure(role.current()).isPresent() && isInService()) {
             restart.check();
         } else if (isInService()) {
             restart.recheck();

@@ -1,5 +1,7 @@
 package io.tamada.pg.config;
 
+import io.tamada.ha.model.Finding;
+import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.sql.KeptSession;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,8 +11,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Checks that the libraries in `shared_preload_libraries` exist. The server cannot start without
 /// them.
@@ -43,14 +45,14 @@ final class PreloadedLibraries {
 
     /// Checks whether the running server would restart with its current files.
     ///
-    /// @return null if no library is known to be missing, otherwise the problem and its remedy
-    static @Nullable String missing(KeptSession sql, Path dataDir) {
+    /// @return nothing if no library is known to be missing, otherwise the problem and its remedy
+    static Optional<Finding> missing(KeptSession sql, Path dataDir) {
         Map<String, Boolean> found;
         try {
             found = sql.call(connection -> found(dataDir, connection));
         } catch (SQLException e) {
             // A failed query is no evidence of a missing library.
-            return null;
+            return Optional.empty();
         }
         String missing =
                 found.entrySet().stream()
@@ -58,11 +60,13 @@ final class PreloadedLibraries {
                         .map(Map.Entry::getKey)
                         .collect(Collectors.joining(", "));
         return missing.isEmpty()
-                ? null
-                : "postgresql.parameters.shared_preload_libraries: library "
-                        + missing
-                        + " not found on this host, so PostgreSQL would fail to restart: "
-                        + "install it or remove it from the list";
+                ? Optional.empty()
+                : Optional.of(
+                        ServerAlarms.restartWouldFail(
+                                "postgresql.parameters.shared_preload_libraries: library "
+                                        + missing
+                                        + " not found on this host, so PostgreSQL would fail to restart: "
+                                        + "install it or remove it from the list"));
     }
 
     /// Returns, for each library, whether it exists at one of its paths.

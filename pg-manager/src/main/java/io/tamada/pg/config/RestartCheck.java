@@ -7,6 +7,7 @@ import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.sql.KeptSession;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,17 +17,17 @@ final class RestartCheck {
     private static final System.Logger LOG = System.getLogger(Configuration.class.getName());
 
     /// Why the running server would fail to restart; null if no problem is known.
-    private volatile @Nullable String obstacle;
+    private volatile @Nullable Finding obstacle;
 
     private final PgInstance instance;
-    private final Supplier<@Nullable String> unwritable;
+    private final Supplier<Optional<Finding>> unwritable;
     private final KeptSession sql;
     private final Trials trials;
     private final ServerRole role;
 
     RestartCheck(
             PgInstance instance,
-            Supplier<@Nullable String> unwritable,
+            Supplier<Optional<Finding>> unwritable,
             KeptSession sql,
             Trials trials,
             ServerRole role) {
@@ -39,17 +40,16 @@ final class RestartCheck {
 
     /// Returns why the running server certainly cannot restart. Logs and reports that, or else the
     /// failure of a trial start.
-    @Nullable String check() throws InterruptedException {
-        String certain = instance.programs().obstacle();
-        if (certain == null) {
-            certain = unwritable.get();
-        }
-        if (certain == null) {
-            certain = PreloadedLibraries.missing(sql, instance.data().root());
-        }
-        String found = certain != null ? certain : trials.failure(role.current());
+    Optional<Finding> check() throws InterruptedException {
+        Optional<Finding> certain =
+                instance.programs()
+                        .obstacle()
+                        .or(unwritable)
+                        .map(cause -> ServerAlarms.restartWouldFail(cause.text()))
+                        .or(() -> PreloadedLibraries.missing(sql, instance.data().root()));
+        Finding found = certain.or(() -> trials.failure(role.current())).orElse(null);
         if (found != null && !found.equals(obstacle)) {
-            LOG.log(System.Logger.Level.WARNING, found);
+            LOG.log(System.Logger.Level.WARNING, found.message());
         }
         obstacle = found;
         return certain;
@@ -67,11 +67,7 @@ final class RestartCheck {
     }
 
     List<Finding> problems() {
-        String text = obstacle;
-        return text == null
-                ? List.of()
-                : List.of(
-                        ServerAlarms.RESTART_WOULD_FAIL.finding(
-                                text, "correct this before the next restart"));
+        Finding known = obstacle;
+        return known == null ? List.of() : List.of(known);
     }
 }

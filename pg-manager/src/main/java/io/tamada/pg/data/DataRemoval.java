@@ -1,5 +1,7 @@
 package io.tamada.pg.data;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
@@ -23,9 +25,9 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// Deletes or moves a data directory for [DataStore]. Outside the directory it touches only what
 /// the [Intent] covers. A symbolic link does not prove ownership, because a copy may link to its
@@ -178,13 +180,16 @@ final class DataRemoval {
         return DataDirectory.entries(location).stream().filter(intent::coversInTablespace).toList();
     }
 
-    /// Returns why no further bootstrap may start; null if the limit has not been reached.
-    static @Nullable String tooManyFailures(DataDirectory data) {
+    /// Returns why no further bootstrap may start; empty if the limit has not been reached.
+    static Optional<Finding> tooManyFailures(DataDirectory data) {
         Path last = numbered(data.root(), SideFile.FAILED_BOOTSTRAP, FAILED_MAX);
         return Files.exists(last)
-                ? "%d failed bootstraps have been kept, up to %s: delete them to allow another attempt"
-                        .formatted(FAILED_MAX, last)
-                : null;
+                ? Optional.of(
+                        AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(
+                                "%d failed bootstraps have been kept, up to %s: delete them to allow another attempt"
+                                        .formatted(FAILED_MAX, last),
+                                ""))
+                : Optional.empty();
     }
 
     /// Renames the directory to `….failed`, `….failed.2` and so on, and likewise what it covers.

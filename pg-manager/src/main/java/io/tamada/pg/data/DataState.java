@@ -1,5 +1,7 @@
 package io.tamada.pg.data;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.settings.ServerSettings;
@@ -7,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /// What a data directory holds, judged by its files and by the agent's record of the last
 /// operation. Only [DataStore] changes it.
@@ -93,17 +95,21 @@ public sealed interface DataState {
         return this instanceof Filling || this instanceof Recovering || this instanceof HalfRewound;
     }
 
-    /// Returns why no server, crash recovery or rewind may run on it; null if nothing forbids that.
-    default @Nullable String startObstacle() {
+    /// Returns why no server, crash recovery or rewind may run on it; empty if nothing forbids
+    /// that.
+    default Optional<Finding> startObstacle() {
         String interrupted = "an interrupted %s has left the data inconsistent";
-        return switch (this) {
-            case Filling(boolean byBootstrap) ->
-                    interrupted.formatted(byBootstrap ? "bootstrap" : "clone");
-            case HalfRewound _ -> interrupted.formatted("rewind");
-            case Doubtful(String problem) -> problem;
-            case Remains(String problem) -> problem;
-            case Foreign(String problem) -> problem;
-            case Empty _, Unreadable _, Recovering _, Whole _ -> null;
-        };
+        String message =
+                switch (this) {
+                    case Filling(boolean byBootstrap) ->
+                            interrupted.formatted(byBootstrap ? "bootstrap" : "clone");
+                    case HalfRewound _ -> interrupted.formatted("rewind");
+                    case Doubtful(String problem) -> problem;
+                    case Remains(String problem) -> problem;
+                    case Foreign(String problem) -> problem;
+                    case Empty _, Unreadable _, Recovering _, Whole _ -> null;
+                };
+        return Optional.ofNullable(message)
+                .map(text -> AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(text, ""));
     }
 }

@@ -1,7 +1,9 @@
 package io.tamada.pg.data;
 
+import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
@@ -31,6 +33,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -111,58 +114,71 @@ public final class DataStore {
         return new LocalPostgres.NoData(
                 state instanceof DataState.Doubtful(String problem)
                         ? problem
-                        : replacementObstacle(state));
+                        : replacementObstacle(state).map(Finding::text).orElse(null));
     }
 
-    /// Returns why the content must not be replaced without an operator's request; null if there is
-    /// none, or only what a recorded operation has left.
-    public @Nullable String replacementObstacle() {
+    /// Returns why the content must not be replaced without an operator's request; empty if there
+    /// is none, or only what a recorded operation has left.
+    public Optional<Finding> replacementObstacle() {
         return replacementObstacle(state());
     }
 
-    private @Nullable String replacementObstacle(DataState state) {
+    private Optional<Finding> replacementObstacle(DataState state) {
         return switch (state) {
-            case DataState.Empty _, DataState.Filling _ -> null;
-            case DataState.Unreadable(String problem) -> problem;
-            case DataState.Foreign(String problem) -> problem;
-            case DataState.Remains(String problem) -> problem;
+            case DataState.Empty _, DataState.Filling _ -> Optional.empty();
+            case DataState.Unreadable(String problem) -> Optional.of(unusable(problem));
+            case DataState.Foreign(String problem) -> Optional.of(unusable(problem));
+            case DataState.Remains(String problem) -> Optional.of(unusable(problem));
             case DataState.Doubtful _,
                     DataState.Recovering _,
                     DataState.HalfRewound _,
                     DataState.Whole _ ->
-                    "data directory " + data.root() + " is not empty and will not be overwritten";
+                    Optional.of(
+                            unusable(
+                                    "data directory "
+                                            + data.root()
+                                            + " is not empty and will not be overwritten"));
         };
     }
 
-    /// Returns why the directory cannot be filled even on request; null if it can.
-    public @Nullable String fillObstacle() {
-        String unwritable = unwritable();
-        if (unwritable != null) {
+    /// Returns why the directory cannot be filled even on request; empty if it can.
+    public Optional<Finding> fillObstacle() {
+        Optional<Finding> unwritable = unwritable();
+        if (unwritable.isPresent()) {
             return unwritable;
         }
         return switch (state()) {
-            case DataState.Unreadable(String problem) -> problem;
-            case DataState.Foreign(String problem) -> problem;
+            case DataState.Unreadable(String problem) -> Optional.of(unusable(problem));
+            case DataState.Foreign(String problem) -> Optional.of(unusable(problem));
             case DataState.Empty _
                     when Files.isSymbolicLink(data.root()) && !Files.exists(data.root()) ->
-                    data.notADirectory();
-            default -> null;
+                    Optional.of(unusable(data.notADirectory()));
+            default -> Optional.empty();
         };
     }
 
-    /// Returns null if the directory is writable or can be created, otherwise the problem and its
-    /// remedy.
-    public @Nullable String unwritable() {
+    /// Returns nothing if the directory is writable or can be created, otherwise the problem and
+    /// its remedy.
+    public Optional<Finding> unwritable() {
         Path existing = Mounts.nearestExisting(data.root());
         if (Files.isWritable(existing)) {
-            return null;
+            return Optional.empty();
         }
-        return "%s is not writable for user %s: change its owner"
-                .formatted(
-                        Files.exists(data.root())
-                                ? "data directory " + data.root()
-                                : "cannot create data directory " + data.root() + ": " + existing,
-                        System.getProperty("user.name"));
+        return Optional.of(
+                unusable(
+                        "%s is not writable for user %s: change its owner"
+                                .formatted(
+                                        Files.exists(data.root())
+                                                ? "data directory " + data.root()
+                                                : "cannot create data directory "
+                                                        + data.root()
+                                                        + ": "
+                                                        + existing,
+                                        System.getProperty("user.name"))));
+    }
+
+    private static Finding unusable(String message) {
+        return AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(message, "");
     }
 
     /// Whether a task of this agent is filling the directory.
@@ -170,8 +186,9 @@ public final class DataStore {
         return creation.isFilling();
     }
 
-    /// Returns why the data is still changing, although this agent runs no task; null if it is not.
-    public @Nullable String otherWriter() {
+    /// Returns why the data is still changing, although this agent runs no task; empty if it is
+    /// not.
+    public Optional<Finding> otherWriter() {
         return orphans.on();
     }
 
@@ -180,7 +197,8 @@ public final class DataStore {
         return switch (state()) {
             case DataState.Recovering _ -> DataFacts.Interrupted.BOOTSTRAP;
             // A rewind started by a killed agent may still finish.
-            case DataState.HalfRewound _ when otherWriter() == null -> DataFacts.Interrupted.REWIND;
+            case DataState.HalfRewound _ when otherWriter().isEmpty() ->
+                    DataFacts.Interrupted.REWIND;
             default -> DataFacts.Interrupted.NOTHING;
         };
     }
@@ -280,17 +298,20 @@ public final class DataStore {
     /// Does the copying for [#keepHostFiles] while the server still runs, so that a lack of room
     /// does not cost a stop. The caller ends with [#discardUnusedHostFiles].
     ///
-    /// @return why they cannot be saved; null if they are
-    public @Nullable String saveHostFiles() throws InterruptedException {
+    /// @return why they cannot be saved; empty if they are
+    public Optional<Finding> saveHostFiles() throws InterruptedException {
         try {
             releaseHostFiles();
             if (!state().isUnfinished()) {
                 hostFiles.prepare();
             }
-            return null;
+            return Optional.empty();
         } catch (IOException e) {
-            return "could not save the certificates and keys of this host (%s): make one of these locations writable, or free space there"
-                    .formatted(Errors.text(e));
+            return Optional.of(
+                    AlarmCode.OTHER.finding(
+                            "could not save the certificates and keys of this host (%s): make one of these locations writable, or free space there"
+                                    .formatted(Errors.text(e)),
+                            ""));
         }
     }
 
@@ -423,8 +444,9 @@ public final class DataStore {
                 && !(state() instanceof DataState.Filling);
     }
 
-    /// Returns why [#makeRoom] would fail; null if it would not. Changes nothing.
-    public @Nullable String roomObstacle(List<Path> directories, Intent intent) throws IOException {
+    /// Returns why [#makeRoom] would fail; empty if it would not. Changes nothing.
+    public Optional<Finding> roomObstacle(List<Path> directories, Intent intent)
+            throws IOException {
         return new Leftovers(data, intent).obstacle(directories);
     }
 
@@ -433,9 +455,9 @@ public final class DataStore {
     /// @param directories the WAL and tablespace directories that must be empty
     /// @return the directories to which files were moved
     public List<String> makeRoom(List<Path> directories, Intent intent) throws IOException {
-        String obstacle = roomObstacle(directories, intent);
-        if (obstacle != null) {
-            throw new IOException(obstacle);
+        Optional<Finding> obstacle = roomObstacle(directories, intent);
+        if (obstacle.isPresent()) {
+            throw new IOException(obstacle.get().text());
         }
         boolean covered = state() instanceof DataState.Filling;
         return actions.perform(
@@ -492,30 +514,31 @@ public final class DataStore {
 
     /// Begins a bootstrap, or resumes one that is [DataState.Recovering].
     ///
-    /// @return why it cannot; null if it has begun
-    public @Nullable String beginBootstrap() {
-        String obstacle = unwritable();
+    /// @return why it cannot; empty if it has begun
+    public Optional<Finding> beginBootstrap() {
+        Optional<Finding> obstacle = unwritable();
         DataState state = state();
         boolean resumes = state instanceof DataState.Recovering;
-        if (obstacle == null && !resumes) {
+        if (obstacle.isEmpty() && !resumes) {
             obstacle = bootstrapObstacle(state);
         }
-        if (obstacle == null) {
+        if (obstacle.isEmpty()) {
             creation.bootstrapBegins(resumes ? intents.read() : null);
         }
         return obstacle;
     }
 
-    private @Nullable String bootstrapObstacle(DataState state) {
+    private Optional<Finding> bootstrapObstacle(DataState state) {
         if (state instanceof DataState.Filling(boolean byBootstrap)
                 && !byBootstrap
                 && data.hasData()) {
-            return "data directory "
-                    + data.root()
-                    + " contains an interrupted clone or a restored backup: move the files away, or delete its .intent file to use the data";
+            return Optional.of(
+                    unusable(
+                            "data directory "
+                                    + data.root()
+                                    + " contains an interrupted clone or a restored backup: move the files away, or delete its .intent file to use the data"));
         }
-        String obstacle = replacementObstacle(state);
-        return obstacle != null ? obstacle : DataRemoval.tooManyFailures(data);
+        return replacementObstacle(state).or(() -> DataRemoval.tooManyFailures(data));
     }
 
     /// Keeps [#discardCreated] from touching the result of an earlier task.

@@ -1,5 +1,7 @@
 package io.tamada.pg.data;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.FileId;
 import io.tamada.pg.os.Mounts;
@@ -14,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Makes room for a copy. Files that the member's data does not link to may be anyone's, so they
@@ -78,8 +81,8 @@ record Leftovers(DataDirectory data, Intent intent) {
                 : DataRemoval.keep(directory, entries, asideName(directory));
     }
 
-    /// Returns why a directory cannot be emptied; null if all can. Changes nothing.
-    @Nullable String obstacle(List<Path> directories) throws IOException {
+    /// Returns why a directory cannot be emptied; empty if all can. Changes nothing.
+    Optional<Finding> obstacle(List<Path> directories) throws IOException {
         for (Path directory : directories) {
             if (inTheWay(directory).isEmpty()) {
                 continue;
@@ -87,19 +90,27 @@ record Leftovers(DataDirectory data, Intent intent) {
             Path real = directory.toRealPath();
             Path root = data.root();
             if ((Files.exists(root) ? root.toRealPath() : root).startsWith(real)) {
-                return directory
-                        + " contains the data directory, and must be empty: choose another location";
+                return Optional.of(
+                        AlarmCode.CLONE_FAILED.finding(
+                                directory
+                                        + " contains the data directory, and must be empty: choose another location",
+                                ""));
             }
             if (!Files.isWritable(directory) || !hasWritableParent(asideName(directory))) {
-                return directory
-                        + " must be empty, and its files cannot be moved aside: make it and its parent writable, or empty it";
+                return Optional.of(
+                        AlarmCode.CLONE_FAILED.finding(
+                                directory
+                                        + " must be empty, and its files cannot be moved aside: make it and its parent writable, or empty it",
+                                ""));
             }
             OsProcess user = user(directory);
             if (user != null) {
-                return directory + " is in use by the server with PID " + user.pid();
+                return Optional.of(
+                        AlarmCode.CLONE_FAILED.finding(
+                                directory + " is in use by the server with PID " + user.pid(), ""));
             }
         }
-        return null;
+        return Optional.empty();
     }
 
     /// The parent of a volume's mount point is usually not writable. Its files then go next to the

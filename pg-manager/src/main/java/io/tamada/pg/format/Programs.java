@@ -1,5 +1,7 @@
 package io.tamada.pg.format;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
@@ -9,9 +11,9 @@ import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.sql.PgVersion;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Asks PostgreSQL's programs whether, and as which version, they can run on a data directory.
 public final class Programs {
@@ -34,45 +36,51 @@ public final class Programs {
         return !ofData.isKnown() || installed.major() == ofData.major() ? installed : ofData;
     }
 
-    /// Returns null if the server can be started, otherwise the problem and its remedy.
-    public @Nullable String obstacle() throws InterruptedException {
+    /// Returns nothing if the server can be started, otherwise the problem and its remedy.
+    public Optional<Finding> obstacle() throws InterruptedException {
         if (OwnUser.isRoot()) {
-            return "PostgreSQL cannot run as root: start the agent as the user that "
-                    + "owns the data directory";
+            return Optional.of(
+                    AlarmCode.START_FAILED.finding(
+                            "PostgreSQL cannot run as root: start the agent as the user that "
+                                    + "owns the data directory",
+                            ""));
         }
-        String missing = binaries.missing("postgres");
-        if (missing == null) {
-            missing = binaries.missing("pg_controldata");
-        }
-        if (missing != null) {
+        Optional<Finding> missing =
+                binaries.missing("postgres").or(() -> binaries.missing("pg_controldata"));
+        if (missing.isPresent()) {
             return missing;
         }
         PgVersion ofData = data.version();
         PgVersion installed = binaries.versionNow(runner);
         if (ofData.isKnown() && installed.isKnown() && installed.major() != ofData.major()) {
-            return "data directory "
-                    + data.root()
-                    + " was initialized by PostgreSQL "
-                    + ofData.majorText()
-                    + ", but the binaries are version "
-                    + installed.majorText()
-                    + ": set postgresql.bin_dir to the binaries of version "
-                    + ofData.majorText()
-                    + " or upgrade the data";
+            return Optional.of(
+                    AlarmCode.START_FAILED.finding(
+                            "data directory "
+                                    + data.root()
+                                    + " was initialized by PostgreSQL "
+                                    + ofData.majorText()
+                                    + ", but the binaries are version "
+                                    + installed.majorText()
+                                    + ": set postgresql.bin_dir to the binaries of version "
+                                    + ofData.majorText()
+                                    + " or upgrade the data",
+                            ""));
         }
-        return null;
+        return Optional.empty();
     }
 
-    /// Returns why a server that is stopped now could not be started again; null if programs can be
-    /// started.
-    public @Nullable String unstartable() throws InterruptedException {
-        String missing = binaries.missing("postgres");
-        if (missing != null) {
+    /// Returns why a server that is stopped now could not be started again; empty if programs can
+    /// be started.
+    public Optional<Finding> unstartable() throws InterruptedException {
+        Optional<Finding> missing = binaries.missing("postgres");
+        if (missing.isPresent()) {
             return missing;
         }
         CommandResult result =
                 runner.run(Command.of(binaries.path("postgres"), "--version"), Binaries.QUICK);
-        return result.isInconclusive() ? result.problem("postgres") : null;
+        return result.isInconclusive()
+                ? Optional.of(AlarmCode.START_FAILED.finding(result.problem("postgres"), ""))
+                : Optional.empty();
     }
 
     /// Returns the parameters that PostgreSQL reads only at startup, in lower case. The result

@@ -23,7 +23,7 @@ final class Clients {
     }
 
     boolean hasPsql() {
-        return instance.binaries().missing("psql") == null;
+        return instance.binaries().missing("psql").isEmpty();
     }
 
     String path(String program) {

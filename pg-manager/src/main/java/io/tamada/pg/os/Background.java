@@ -26,11 +26,7 @@ public final class Background implements AutoCloseable {
     }
 
     public Job job(JobKind kind) {
-        return job(kind.label());
-    }
-
-    /// @param name names its thread, and the job in an alarm
-    public Job job(String name) {
+        String name = kind.label();
         Job job = new Job(name, PlatformThreads.factory(name), time);
         jobs.add(job);
         return job;

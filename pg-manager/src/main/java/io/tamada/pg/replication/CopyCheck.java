@@ -1,5 +1,7 @@
 package io.tamada.pg.replication;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotFacts;
@@ -30,6 +32,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -125,14 +128,17 @@ final class CopyCheck {
         return marked;
     }
 
-    /// Returns a warning to report after a promotion; null if all copies are verified.
-    synchronized @Nullable String warning() {
+    /// Returns a warning to report after a promotion; empty if all copies are verified.
+    synchronized Optional<Finding> warning() {
         return unverified.isEmpty()
-                ? null
-                : "logical slots "
-                        + unverified
-                        + " were copied too recently to be verified: a consumer that cannot "
-                        + "resume from its slot must be reinitialized";
+                ? Optional.empty()
+                : Optional.of(
+                        AlarmCode.LOGICAL_SLOT_LOST.finding(
+                                "logical slots "
+                                        + unverified
+                                        + " were copied too recently to be verified: a consumer that cannot "
+                                        + "resume from its slot must be reinitialized",
+                                ""));
     }
 
     synchronized void copied(Collection<String> names) {

@@ -1,5 +1,7 @@
 package io.tamada.pg.replication;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.Upstream;
@@ -30,13 +32,13 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Copies logical replication slots from the leader, and installs them while this standby is
 /// stopped.
@@ -67,15 +69,15 @@ final class LogicalSlotCopy {
         this.actions = actions;
     }
 
-    /// Returns why these slots cannot be copied now; null if no reason is known.
-    @Nullable String obstacle(Upstream leader, Set<String> names) throws InterruptedException {
+    /// Returns why these slots cannot be copied now; empty if no reason is known.
+    Optional<Finding> obstacle(Upstream leader, Set<String> names) throws InterruptedException {
         try {
             fetch(leader, names).wal().checkSpace();
-            return null;
+            return Optional.empty();
         } catch (IOException e) {
-            return Errors.text(e);
+            return Optional.of(AlarmCode.REPLICATION_SLOTS_DIFFER.finding(Errors.text(e), ""));
         } catch (SQLException e) {
-            return Sql.problem(e);
+            return Optional.of(AlarmCode.REPLICATION_SLOTS_DIFFER.finding(Sql.problem(e), ""));
         }
     }
 

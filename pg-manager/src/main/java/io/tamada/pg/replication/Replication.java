@@ -30,6 +30,7 @@ import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.SqlProbe;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -167,8 +168,8 @@ public final class Replication {
         return idle.problems();
     }
 
-    /// Returns what a promotion now would mean for logical consumers; null if nothing.
-    public @Nullable String promotionWarning() {
+    /// Returns what a promotion now would mean for logical consumers; empty if nothing.
+    public Optional<Finding> promotionWarning() {
         return check.warning();
     }
 
@@ -213,7 +214,7 @@ public final class Replication {
     /// Checks whether [#copySlots] could succeed, and changes nothing.
     public OrderResult checkSlotCopy(Upstream leader, Set<String> wanted)
             throws InterruptedException {
-        String obstacle = copies.obstacle(leader, wanted);
+        String obstacle = copies.obstacle(leader, wanted).map(Finding::text).orElse(null);
         copyFailure = obstacle;
         return obstacle == null ? OrderResult.DONE : new OrderResult.Failed(obstacle);
     }

@@ -1,5 +1,6 @@
 package io.tamada.pg.rewind;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.config.file.ConfigFileWriter;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -52,19 +54,16 @@ final class CrashRecovery {
     }
 
     TaskResult run() throws InterruptedException {
-        String obstacle = programs.obstacle();
-        if (obstacle == null) {
-            obstacle = store.state().startObstacle();
+        Optional<Finding> obstacle = programs.obstacle().or(() -> store.state().startObstacle());
+        if (obstacle.isPresent()) {
+            return new TaskResult.Failed(obstacle.get().text(), false);
         }
-        if (obstacle == null && postmaster.find() != null) {
-            obstacle = "a server is running on " + data.root();
+        if (postmaster.find() != null) {
+            return new TaskResult.Failed("a server is running on " + data.root(), false);
         }
-        if (obstacle != null) {
-            return new TaskResult.Failed(obstacle, false);
-        }
-        String left = store.otherWriter();
-        if (left != null) {
-            return new TaskResult.Failed(left, true);
+        Optional<Finding> writer = store.otherWriter();
+        if (writer.isPresent()) {
+            return new TaskResult.Failed(writer.get().text(), true);
         }
 
         new LockFiles(data, postmaster).releaseData();

@@ -1,6 +1,7 @@
 package io.tamada.pg.rewind;
 
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
@@ -31,6 +32,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Reads what a [WalComparison] needs from the local data and from a primary.
@@ -75,9 +77,9 @@ final class DivergenceCheck {
             return new Divergence.Undecided("there is no source to compare with");
         }
         role.comparedWith(upstream);
-        String changing = store.otherWriter();
-        if (changing != null) {
-            return new Divergence.Undecided(changing);
+        Optional<Finding> changing = store.otherWriter();
+        if (changing.isPresent()) {
+            return new Divergence.Undecided(changing.get().text());
         }
         try {
             // Asked first, so that the position is final.

@@ -468,9 +468,9 @@ final class Rewind {
                 : Optional.empty();
     }
 
-    private static void failOn(@Nullable String problem, boolean retry) throws StepFailed {
-        if (problem != null) {
-            throw new StepFailed(problem, retry);
+    private static void failOn(Optional<Finding> problem, boolean retry) throws StepFailed {
+        if (problem.isPresent()) {
+            throw new StepFailed(problem.get().text(), retry);
         }
     }
 

@@ -57,7 +57,7 @@ final class StalledRewind {
         do {
             Wait.pause(SAMPLE);
             stalled = meter.stalled();
-        } while (!stalled.isZero() && stalled.compareTo(IDLE) < 0 && orphans.on() != null);
+        } while (!stalled.isZero() && stalled.compareTo(IDLE) < 0 && orphans.on().isPresent());
         if (stalled.compareTo(IDLE) >= 0 && !source.responds(used)) {
             orphans.endRewind(
                     "it makes no progress, and its source " + used.urlForm() + " does not respond");

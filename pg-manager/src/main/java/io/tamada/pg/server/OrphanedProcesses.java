@@ -1,5 +1,7 @@
 package io.tamada.pg.server;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.os.DataWriters;
@@ -9,7 +11,7 @@ import io.tamada.pg.settings.Binaries;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /// Finds the programs that outlived their agent. They keep writing, so no other operation may start
 /// on the same data.
@@ -25,10 +27,14 @@ public final class OrphanedProcesses {
         this.writers = writers;
     }
 
-    /// Returns a message that names such a process; null if there is none.
-    public @Nullable String on() {
+    /// Returns a finding that names such a process; empty if there is none.
+    public Optional<Finding> on() {
         List<OsProcess> found = all();
-        return found.isEmpty() ? null : writers.stillWriting(found.getFirst());
+        return found.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(
+                                writers.stillWriting(found.getFirst()), ""));
     }
 
     public List<OsProcess> all() {
@@ -44,8 +50,8 @@ public final class OrphanedProcesses {
 
     /// Kills these processes, for a task that replaces the data. The others wait for them instead.
     ///
-    /// @return a message that names one that has survived; null if none has
-    public @Nullable String end() throws InterruptedException {
+    /// @return a finding that names one that has survived; empty if none has
+    public Optional<Finding> end() throws InterruptedException {
         var _ =
                 actions.perform(
                         Action.KILL_ORPHANED_PROGRAMS,

@@ -1,5 +1,7 @@
 package io.tamada.pg.server;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.PostmasterFile;
 import io.tamada.pg.os.FileId;
@@ -19,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
@@ -253,18 +256,23 @@ public final class Postmaster {
 
     /// Accepts whatever the path leads to now, because an operator wants its content replaced.
     ///
-    /// @return null on success, otherwise the reason
-    public synchronized @Nullable String acceptDirectory() {
+    /// @return nothing on success, otherwise the reason
+    public synchronized Optional<Finding> acceptDirectory() {
         ServerRecord record = find() == null ? held : null;
         if (record == null || !record.detached()) {
-            return null;
+            return Optional.empty();
         }
         if (!killOrphans() || !OsProcess.workingIn(root, programs).isEmpty()) {
-            return "a server is running on " + root + ": stop it before replacing its data";
+            return Optional.of(
+                    AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(
+                            "a server is running on "
+                                    + root
+                                    + ": stop it before replacing its data",
+                            ""));
         }
         hold(null);
         fault = null;
-        return null;
+        return Optional.empty();
     }
 
     private void hold(@Nullable ServerRecord next) {

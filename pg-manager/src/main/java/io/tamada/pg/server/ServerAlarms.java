@@ -1,6 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 
 /// The kinds of alarm about the local server that only its manager knows.
 public final class ServerAlarms {
@@ -25,4 +26,9 @@ public final class ServerAlarms {
             AlarmCode.warning("setting_rejected", "Invalid parameter or missing library");
 
     private ServerAlarms() {}
+
+    /// Returns the finding that the running server would not start again.
+    public static Finding restartWouldFail(String message) {
+        return RESTART_WOULD_FAIL.finding(message, "correct this before the next restart");
+    }
 }

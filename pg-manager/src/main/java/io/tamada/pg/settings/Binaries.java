@@ -1,5 +1,7 @@
 package io.tamada.pg.settings;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
@@ -10,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,21 +51,24 @@ public final class Binaries {
         return settings.get().binNames.getOrDefault(program, program);
     }
 
-    /// Returns null if the binary is executable, otherwise the problem and its remedy.
-    public @Nullable String missing(String program) {
+    /// Returns nothing if the binary is executable, otherwise the problem and its remedy.
+    public Optional<Finding> missing(String program) {
         if (find(program) != null) {
-            return null;
+            return Optional.empty();
         }
         Path binDir = settings.get().binDir;
-        return "executable "
-                + name(program)
-                + (binDir != null
-                        ? " not found in "
-                                + binDir
-                                + ": set postgresql.bin_dir to the directory that contains the "
-                                + "PostgreSQL binaries"
-                        : " not found on the PATH: install the PostgreSQL server package or "
-                                + "set postgresql.bin_dir");
+        return Optional.of(
+                AlarmCode.OTHER.finding(
+                        "executable "
+                                + name(program)
+                                + (binDir != null
+                                        ? " not found in "
+                                                + binDir
+                                                + ": set postgresql.bin_dir to the directory that contains the "
+                                                + "PostgreSQL binaries"
+                                        : " not found on the PATH: install the PostgreSQL server package or "
+                                                + "set postgresql.bin_dir"),
+                        ""));
     }
 
     /// Returns the executable; null if there is none.

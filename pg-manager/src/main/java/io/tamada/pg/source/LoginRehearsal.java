@@ -1,6 +1,7 @@
 package io.tamada.pg.source;
 
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.login.Logins;
@@ -16,6 +17,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -130,9 +132,9 @@ public final class LoginRehearsal {
     ///
     /// @return how the server differs; null if it may be the expected one
     public @Nullable String rewind(ExpectedServer server) throws SQLException {
-        String missing = binaries.missing("pg_rewind");
-        if (missing != null) {
-            throw new SQLException(missing, NO_LOGIN);
+        Optional<Finding> missing = binaries.missing("pg_rewind");
+        if (missing.isPresent()) {
+            throw new SQLException(missing.get().text(), NO_LOGIN);
         }
         String millis =
                 attempt(logins.asRewind(address(server)), session -> session.one(AS_REWIND));
@@ -163,7 +165,7 @@ public final class LoginRehearsal {
         String result;
         try (RemoteSession session = logins.open(target)) {
             result = query.run(session);
-            if (!(session instanceof DriverSession) || binaries.missing("psql") != null) {
+            if (!(session instanceof DriverSession) || binaries.missing("psql").isPresent()) {
                 return result;
             }
         }

@@ -1,11 +1,14 @@
 package io.tamada.pg.source;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.server.Checkpoint;
+import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.DriverSession;
@@ -15,6 +18,7 @@ import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +44,8 @@ public final class SourceCheck {
 
     /// Checks that the member from which a task copies is still at its address.
     ///
-    /// @return null unless a server of another cluster has answered
-    public @Nullable String stranger(PostgresTask task, @Nullable SystemId cluster) {
+    /// @return nothing unless a server of another cluster has answered
+    public Optional<Finding> stranger(PostgresTask task, @Nullable SystemId cluster) {
         Upstream source =
                 switch (task) {
                     case PostgresTask.Clone(Upstream from, _) -> from;
@@ -55,19 +59,22 @@ public final class SourceCheck {
                         ? RecoverySettings.address(source, settings.get())
                         : null;
         if (cluster == null || address == null) {
-            return null;
+            return Optional.empty();
         }
         Sql.Target target = logins.replication(address);
         boolean isRepair = !(task instanceof PostgresTask.CopyLogicalSlots);
         try (RemoteSession connection = logins.open(isRepair ? target.forRepair() : target)) {
             String found = SourceHistory.Identity.of(connection).systemId();
             return found.equals(cluster.value())
-                    ? null
-                    : "the server at %s belongs to another cluster: its system identifier is %s, not %s"
-                            .formatted(address.urlForm(), found, cluster);
+                    ? Optional.empty()
+                    : Optional.of(
+                            AlarmCode.OTHER.finding(
+                                    "the server at %s belongs to another cluster: its system identifier is %s, not %s"
+                                            .formatted(address.urlForm(), found, cluster),
+                                    ""));
         } catch (SQLException e) {
             // The task reports this itself, if it needs the source.
-            return null;
+            return Optional.empty();
         }
     }
 
@@ -139,15 +146,17 @@ public final class SourceCheck {
     /// Checks that the source's control file has the current timeline; otherwise `pg_rewind` would
     /// use the wrong divergence point. Runs a checkpoint if the role is allowed to.
     ///
-    /// @return null if the source is ready, otherwise the reason
-    public @Nullable String notCheckpointed(ServerAddress address)
+    /// @return nothing if the source is ready, otherwise the reason
+    public Optional<Finding> notCheckpointed(ServerAddress address)
             throws SQLException, InterruptedException {
         try (RemoteSession connection = logins.openForRepair(logins.asRewind(address))) {
             if (!"f".equals(connection.one("SELECT pg_is_in_recovery()"))) {
-                return "the source " + address.urlForm() + " is in recovery";
+                return Optional.of(
+                        ServerAlarms.REWIND_FAILED.finding(
+                                "the source " + address.urlForm() + " is in recovery", ""));
             }
             if ("t".equals(connection.one(ON_ONE_TIMELINE))) {
-                return null;
+                return Optional.empty();
             }
             boolean superuser =
                     "t"
@@ -155,12 +164,15 @@ public final class SourceCheck {
                                     connection.one(
                                             "SELECT rolsuper FROM pg_roles WHERE rolname = current_user"));
             if (superuser && checkpoint(address, connection)) {
-                return null;
+                return Optional.empty();
             }
         }
-        return "the source "
-                + address.urlForm()
-                + " has not completed a checkpoint since its promotion";
+        return Optional.of(
+                ServerAlarms.REWIND_FAILED.finding(
+                        "the source "
+                                + address.urlForm()
+                                + " has not completed a checkpoint since its promotion",
+                        ""));
     }
 
     /// Uses another session of the same kind, with a longer timeout.

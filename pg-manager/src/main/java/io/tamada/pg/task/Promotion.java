@@ -16,6 +16,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.hooks.TaskScripts;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.os.Wait;
 import io.tamada.pg.server.Changes;
@@ -87,7 +88,7 @@ final class Promotion {
         time = instance.time();
         data = instance.data();
         postmaster = instance.postmaster();
-        configuring = background.job("configure-primary");
+        configuring = background.job(JobKind.CONFIGURE_PRIMARY);
     }
 
     /// The timeout of the task limits how long recovery may make no progress.

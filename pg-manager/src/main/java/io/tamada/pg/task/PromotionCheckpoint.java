@@ -5,6 +5,7 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.server.Changes;
 import io.tamada.pg.server.Checkpoint;
 import io.tamada.pg.server.Postmaster;
@@ -48,7 +49,7 @@ final class PromotionCheckpoint {
         this.sql = sql;
         time = background.time();
         this.changes = changes;
-        job = background.job("promotion-checkpoint");
+        job = background.job(JobKind.PROMOTION_CHECKPOINT);
     }
 
     /// Returns immediately.

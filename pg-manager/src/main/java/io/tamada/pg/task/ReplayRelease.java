@@ -5,6 +5,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.Wait;
 import io.tamada.pg.sql.ConflictingQueries;
 import io.tamada.pg.sql.KeptSession;
@@ -28,7 +29,7 @@ final class ReplayRelease {
     ReplayRelease(Background background, KeptSession sql, ReplayBlockers blockers) {
         this.sql = sql;
         time = background.time();
-        job = background.job("replay-blockers");
+        job = background.job(JobKind.REPLAY_BLOCKERS);
         this.blockers = blockers;
     }
 

@@ -91,14 +91,13 @@ final class ServerRestart {
     }
 
     private Optional<Finding> checkCanStartAgain(boolean byOperator) throws InterruptedException {
-        String problem = instance.programs().unstartable();
-        if (problem == null) {
+        Optional<Finding> problem = instance.programs().unstartable();
+        if (problem.isEmpty()) {
             problem = byOperator ? configuration.restartRefusal() : configuration.restartObstacle();
         }
-        return Optional.ofNullable(problem)
-                .map(text ->
-                        ServerAlarms.RESTART_WOULD_FAIL.finding(
-                                "restart refused, the server keeps running: " + text, ""));
+        return problem.map(cause ->
+                ServerAlarms.RESTART_WOULD_FAIL.finding(
+                        "restart refused, the server keeps running: " + cause.message(), ""));
     }
 
     private StartMode standbyMode(@Nullable Upstream upstream) {

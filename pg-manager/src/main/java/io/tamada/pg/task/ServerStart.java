@@ -22,6 +22,7 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.os.DetachedLauncher;
 import io.tamada.pg.os.Job;
+import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Wait;
 import io.tamada.pg.server.Changes;
@@ -132,7 +133,7 @@ final class ServerStart {
         data = instance.data();
         programs = instance.programs();
         postmaster = instance.postmaster();
-        lateStart = background.job("settle-server");
+        lateStart = background.job(JobKind.SETTLE_SERVER);
     }
 
     /// Starts the server, reports the new state and runs the callback `on_start`.
@@ -207,36 +208,36 @@ final class ServerStart {
 
     /// A program such as `pg_rewind` can outlive its task, and still write to the data directory.
     private Optional<Finding> checkNoOtherWriter() {
-        String writer = store.otherWriter();
-        if (writer == null) {
+        Optional<Finding> writer = store.otherWriter();
+        if (writer.isEmpty()) {
             writers.forget();
         }
-        return obstacle(writer);
+        return writer;
     }
 
     /// Finds what forbids a start in any role. If nothing does, kills the processes that a dead
     /// postmaster has left.
     private Optional<Finding> checkDataDirectory() throws InterruptedException {
-        String problem = programs.obstacle();
-        if (problem == null) {
-            problem = store.unwritable();
-        }
-        if (problem == null) {
-            problem = store.state().startObstacle();
-        }
-        if (problem == null && postmaster.isSingleUser()) {
-            problem =
-                    "the data directory is in use by a server in single-user mode: wait"
-                            + " until it exits";
-        }
-        if (problem == null && !postmaster.killOrphans()) {
-            problem = "could not kill the remaining processes of a dead server on " + data.root();
-        }
-        return obstacle(problem);
+        return programs.obstacle()
+                .or(store::unwritable)
+                .or(() -> store.state().startObstacle())
+                .or(this::checkNoServerIsLeft);
     }
 
-    private static Optional<Finding> obstacle(@Nullable String problem) {
-        return Optional.ofNullable(problem).map(text -> AlarmCode.START_FAILED.finding(text, ""));
+    private Optional<Finding> checkNoServerIsLeft() {
+        if (postmaster.isSingleUser()) {
+            return Optional.of(
+                    AlarmCode.START_FAILED.finding(
+                            "the data directory is in use by a server in single-user mode: wait until it exits",
+                            ""));
+        }
+        return postmaster.killOrphans()
+                ? Optional.empty()
+                : Optional.of(
+                        AlarmCode.START_FAILED.finding(
+                                "could not kill the remaining processes of a dead server on "
+                                        + data.root(),
+                                ""));
     }
 
     // Step 2: write the configuration and signal files for the role.

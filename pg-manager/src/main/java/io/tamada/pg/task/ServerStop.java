@@ -1,6 +1,5 @@
 package io.tamada.pg.task;
 
-import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberRole;
@@ -38,7 +37,6 @@ import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.task.StopPlan.Sender;
 import io.tamada.pg.task.StopPlan.Step;
-import java.io.IOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -298,18 +296,7 @@ final class ServerStop {
     private TaskResult archiveShutdownCheckpoint(TaskProgress progress)
             throws InterruptedException {
         progress.detail("archiving the shutdown checkpoint");
-        String problem;
-        try {
-            problem = archive.deliverShutdownCheckpoint(configuration::markStandby);
-        } catch (IOException e) {
-            problem = e.toString();
-        }
-        Finding alarm =
-                problem == null
-                        ? null
-                        : AlarmCode.NOT_ARCHIVED.finding(
-                                "the shutdown checkpoint was not archived (" + problem + ")",
-                                "archive the last WAL segments manually before promoting a cluster that restores from the archive");
+        Finding alarm = archive.deliverShutdownCheckpoint(configuration::markStandby).orElse(null);
         taskProblems.archivingEnded(alarm);
         return alarm == null ? TaskResult.success() : new TaskResult.Failed(alarm.text(), false);
     }

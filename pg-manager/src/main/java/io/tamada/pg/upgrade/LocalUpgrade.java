@@ -3,6 +3,7 @@ package io.tamada.pg.upgrade;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.port.internal.ServerAction;
@@ -48,6 +49,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -518,10 +520,12 @@ public final class LocalUpgrade {
     public void setAside(SystemId newId) throws IOException, InterruptedException {
         WorkFile work = work();
         // What is set aside is deleted later, so it must be known to be the cluster's.
-        String unknown =
-                new DataDirectory(root).systemId() == null ? store().replacementObstacle() : null;
-        if (unknown != null) {
-            throw new IOException(unknown);
+        Optional<Finding> unknown =
+                new DataDirectory(root).systemId() == null
+                        ? store().replacementObstacle()
+                        : Optional.empty();
+        if (unknown.isPresent()) {
+            throw new IOException(unknown.get().text());
         }
         store().keepHostFiles();
         emptyNext(work);

@@ -514,7 +514,7 @@ class ArchiveDeliveryTest extends ServerFixture {
 
         try (Archive archive = TestArchive.of(two, new ManualTime())) {
             archive.handedOver();
-            assertThat(archive.finish()).isNull();
+            assertThat(archive.finish()).isEmpty();
         }
 
         assertThat(archive().resolve(shared)).exists();

@@ -169,7 +169,7 @@ class AsyncArchiverTest extends ServerFixture {
 
         try (Archive archive = TestArchive.of(one, new ManualTime())) {
             archive.handedOver();
-            assertThat(archive.finish()).isNull();
+            assertThat(archive.finish()).isEmpty();
         }
 
         assertThat(isArchived(segment)).isTrue();
@@ -184,7 +184,7 @@ class AsyncArchiverTest extends ServerFixture {
         one.succeed(FAST);
 
         try (Archive archive = TestArchive.of(one, new ManualTime())) {
-            assertThat(archive.deliverShutdownCheckpoint(() -> {})).isNull();
+            assertThat(archive.deliverShutdownCheckpoint(() -> {})).isEmpty();
         }
     }
 

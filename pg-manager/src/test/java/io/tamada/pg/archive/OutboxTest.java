@@ -46,7 +46,7 @@ class OutboxTest extends ServerFixture {
 
         try (Archive archive = TestArchive.of(one, new ManualTime())) {
             archive.handedOver();
-            assertThat(archive.finish()).contains("%p");
+            assertThat(archive.finish().orElseThrow().text()).contains("%p");
         }
 
         assertThat(repository.resolve(segment)).doesNotExist();

@@ -248,7 +248,7 @@ class FallbackLimitsTest extends ServerFixture {
         one.section.remove("pg_hba");
         change(one, Map.of());
         // This starts the periodic work.
-        assertThat(one.manager.facts().storageFault()).isNull();
+        assertThat(one.look().running()).isNotNull();
         Files.write(directory.resolve("pg_hba.conf"), REVOKED);
         TestServer.awaitTrue(
                 "a new copy",

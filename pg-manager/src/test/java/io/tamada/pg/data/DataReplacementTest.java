@@ -73,10 +73,11 @@ class DataReplacementTest {
     void leftoversWithoutARecordAreLeftAlone() throws IOException {
         file("volume/data/PG_VERSION");
         file("volume/data/base/1/1259");
-        assertThat(site().store.replacementObstacle())
+        assertThat(site().store.replacementObstacle().orElseThrow().text())
                 .contains("no global/pg_control", "not changed");
         file("volume/data/global/pg_control.old");
-        assertThat(site().store.replacementObstacle()).contains("pg_upgrade --link");
+        assertThat(site().store.replacementObstacle().orElseThrow().text())
+                .contains("pg_upgrade --link");
     }
 
     @Test
@@ -88,7 +89,7 @@ class DataReplacementTest {
         file("volume/data/PG_VERSION");
         link("pg_tblspc/16384", "source-space");
 
-        assertThat(site().store.replacementObstacle()).isNull();
+        assertThat(site().store.replacementObstacle()).isEmpty();
         start(Intent.Kind.CLONE);
 
         assertThat(site().data.isEmpty()).isTrue();
@@ -175,10 +176,11 @@ class DataReplacementTest {
     void aRecordCoversTheFilesThatAMethodHasLeft() throws Exception {
         start(Intent.Kind.CLONE);
         file("volume/data/backup.manifest");
-        assertThat(site().store.replacementObstacle()).isNull();
+        assertThat(site().store.replacementObstacle()).isEmpty();
 
         intents().delete();
-        assertThat(site().store.replacementObstacle()).contains("backup.manifest");
+        assertThat(site().store.replacementObstacle().orElseThrow().text())
+                .contains("backup.manifest");
     }
 
     @Test
@@ -190,7 +192,8 @@ class DataReplacementTest {
                 file("volume/data/postmaster.opts"),
                 FileTime.from(recorded.toInstant().plusSeconds(1)));
 
-        assertThat(site().store.replacementObstacle()).contains("It was not changed");
+        assertThat(site().store.replacementObstacle().orElseThrow().text())
+                .contains("It was not changed");
     }
 
     @Test
@@ -200,7 +203,8 @@ class DataReplacementTest {
         Files.move(root, folder.resolve("before"));
         file("volume/data/PG_VERSION");
 
-        assertThat(site().store.replacementObstacle()).contains("It was not changed");
+        assertThat(site().store.replacementObstacle().orElseThrow().text())
+                .contains("It was not changed");
     }
 
     @Test
@@ -213,7 +217,8 @@ class DataReplacementTest {
                 FileTime.from(Files.getLastModifiedTime(control).toInstant().plusSeconds(1)));
         Files.move(folder.resolve("before"), folder.resolve("volume/data"));
 
-        assertThat(site().store.replacementObstacle()).contains("will not be overwritten");
+        assertThat(site().store.replacementObstacle().orElseThrow().text())
+                .contains("will not be overwritten");
     }
 
     @Test
@@ -221,7 +226,8 @@ class DataReplacementTest {
         start(Intent.Kind.CLONE).abandon("it failed");
         file("volume/data/PG_VERSION");
 
-        assertThat(site().store.replacementObstacle()).contains("It was not changed");
+        assertThat(site().store.replacementObstacle().orElseThrow().text())
+                .contains("It was not changed");
     }
 
     @Test
@@ -301,7 +307,7 @@ class DataReplacementTest {
     void everyFailedBootstrapIsKeptUpToALimit() throws Exception {
         Path live = file("space/PG_15_202209061/5/16385");
         for (int attempt = 1; attempt <= 5; attempt++) {
-            assertThat(DataRemoval.tooManyFailures(site().data)).isNull();
+            assertThat(DataRemoval.tooManyFailures(site().data)).isEmpty();
             Intent intent = start(Intent.Kind.BOOTSTRAP, "wal").intent();
             file("wal/" + attempt);
             link("pg_wal", "wal");
@@ -316,7 +322,8 @@ class DataReplacementTest {
         assertThat(folder.resolve("volume/data.failed/pg_wal/1")).exists();
         assertThat(folder.resolve("volume/data.failed.2/pg_wal/2")).exists();
         assertThat(live).exists();
-        assertThat(DataRemoval.tooManyFailures(site().data)).contains("data.failed.5");
+        assertThat(DataRemoval.tooManyFailures(site().data).orElseThrow().text())
+                .contains("data.failed.5");
     }
 
     @Test

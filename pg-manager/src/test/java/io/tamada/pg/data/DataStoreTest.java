@@ -67,7 +67,7 @@ class DataStoreTest {
         file("tamada.history");
         file("patroni.dynamic.json.restored");
         assertThat(store.state()).isInstanceOf(DataState.Remains.class);
-        assertThat(store.fillObstacle()).isNull();
+        assertThat(store.fillObstacle()).isEmpty();
         cluster();
         assertThat(store.state()).isEqualTo(new DataState.Whole());
         assertThat(store.absence()).isNull();
@@ -78,7 +78,7 @@ class DataStoreTest {
         file("tamada.yml");
 
         assertThat(store.state()).isInstanceOf(DataState.Foreign.class);
-        assertThat(store.fillObstacle()).contains("tamada.yml");
+        assertThat(store.fillObstacle().orElseThrow().text()).contains("tamada.yml");
     }
 
     @Test
@@ -86,7 +86,8 @@ class DataStoreTest {
         DataReplacement clone = store.plan(Intent.Kind.CLONE);
         clone.start(List.of(), List.of(), "of a test");
         cluster();
-        assertThat(store.state().startObstacle()).contains("interrupted clone");
+        assertThat(store.state().startObstacle().orElseThrow().text())
+                .contains("interrupted clone");
         assertThat(store.absence()).isEqualTo(new LocalPostgres.NoData(null));
 
         store.commitClone(clone);

@@ -398,7 +398,7 @@ class ServerChecksTest extends ServerFixture {
         TestServer server = server("one");
         server.bootstrap();
 
-        assertThat(server.manager.facts().storageFault()).isNull();
+        assertThat(server.look().running()).isNotNull();
 
         set(server, "max_files_per_process = 777");
 

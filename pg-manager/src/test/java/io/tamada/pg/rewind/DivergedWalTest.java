@@ -581,7 +581,7 @@ class DivergedWalTest {
                 .isInstanceOfSatisfying(
                         TaskResult.Failed.class,
                         failed -> assertThat(failed.problem()).contains("does not fit"));
-        assertThat(one.site().store.state().startObstacle()).isNull();
+        assertThat(one.site().store.state().startObstacle()).isEmpty();
     }
 
     @Test

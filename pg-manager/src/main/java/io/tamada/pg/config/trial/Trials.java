@@ -1,6 +1,7 @@
 package io.tamada.pg.config.trial;
 
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.time.Deadline;
@@ -10,6 +11,7 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
 import io.tamada.pg.server.PgInstance;
+import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerConfig;
@@ -21,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -211,27 +214,28 @@ public final class Trials implements AutoCloseable {
         return result;
     }
 
-    /// Returns why the installed files would not start; null if that is not known. It is known only
-    /// where trial starts have worked before.
-    public synchronized @Nullable String failure(MemberRole role) {
+    /// Returns why the installed files would not start; empty if that is not known. It is known
+    /// only where trial starts have worked before.
+    public synchronized Optional<Finding> failure(MemberRole role) {
         Verdict verdict = verdict(role);
         return verdict != null
                         && hasPassed
                         && verdict.outcome() instanceof TrialOutcome.Failed(String reason)
-                ? "PostgreSQL would fail to restart: " + reason
-                : null;
+                ? Optional.of(
+                        ServerAlarms.restartWouldFail(
+                                "PostgreSQL would fail to restart: " + reason))
+                : Optional.empty();
     }
 
-    /// Returns why a restart would leave the pending changes unapplied; null if it would not.
-    public @Nullable String futility(MemberRole role, PendingRestart pending) {
+    /// Returns why a restart would leave the pending changes unapplied; empty if it would not.
+    public Optional<Finding> futility(MemberRole role, PendingRestart pending) {
         Verdict verdict = verdict(role);
         return verdict == null
-                ? null
+                ? Optional.empty()
                 : verdict.rejections().stream()
                         .filter(r -> r.settings().stream().anyMatch(pending.reasons()::containsKey))
-                        .map(Verdict.Rejection::text)
-                        .findFirst()
-                        .orElse(null);
+                        .map(r -> ServerAlarms.CONFIGURATION_REJECTED.finding(r.text(), ""))
+                        .findFirst();
     }
 
     /// Whether a command begins with the name of a program that does not exist.

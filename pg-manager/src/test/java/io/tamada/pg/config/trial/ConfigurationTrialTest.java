@@ -54,7 +54,7 @@ class ConfigurationTrialTest extends ServerFixture {
         one.bootstrap();
         one.configure(Map.of());
         // This starts the periodic work.
-        assertThat(one.manager.facts().storageFault()).isNull();
+        assertThat(one.look().running()).isNotNull();
         return one;
     }
 
