@@ -8,7 +8,6 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.storage.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.PromotionRecord;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param reason the text that follows the quoted value, with the allowed range or values; null if
 ///   the parameter is unknown
 /// @param bound the nearest number in the valid range, in the parameter's unit; null for none
-public record ParameterError(String parameter, @Nullable String reason, @Nullable String bound) {
+record ParameterError(String parameter, @Nullable String reason, @Nullable String bound) {
 
     private static final Pattern MESSAGE =
             Pattern.compile("\\b(LOG|ERROR|FATAL|HINT|DETAIL): +(.*)");
@@ -32,7 +32,7 @@ public record ParameterError(String parameter, @Nullable String reason, @Nullabl
     }
 
     /// @param names the parameter on each line of the file that the server read
-    public static List<ParameterError> parse(String output, List<String> names) {
+    static List<ParameterError> parse(String output, List<String> names) {
         List<ParameterError> result = new ArrayList<>();
         boolean addsToLast = false;
         for (String line : output.lines().toList()) {

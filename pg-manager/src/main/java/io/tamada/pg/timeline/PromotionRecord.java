@@ -1,7 +1,8 @@
-package io.tamada.pg.format;
+package io.tamada.pg.timeline;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import io.tamada.pg.format.WalSegment;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -14,7 +15,7 @@ import java.util.zip.CRC32C;
 /// tells promotions apart, whoever ordered them, and every server that has the WAL has the record.
 ///
 /// The layout is the same in PostgreSQL 9.6 to 18 (`XLogRecord` and `xl_end_of_recovery`).
-public final class PromotionRecord {
+final class PromotionRecord {
 
     private static final int PAGE = 8192;
     private static final int PAGE_HEADER = 24;
@@ -34,7 +35,7 @@ public final class PromotionRecord {
     private PromotionRecord() {}
 
     /// Returns the time of the promotion; 0 if the record is not in the WAL directory.
-    public static long time(Path directory, long segmentSize, Timeline timeline, Lsn start) {
+    static long time(Path directory, long segmentSize, Timeline timeline, Lsn start) {
         ByteBuffer wal;
         try {
             wal = read(directory, segmentSize, timeline, start);
