@@ -187,7 +187,8 @@ class ArchitectureTest {
                     "login",
                     "task",
                     "rewind",
-                    "bootstrap");
+                    "bootstrap",
+                    "health");
 
     private static final Set<String> ENTRY_CLASSES =
             Set.of(
@@ -200,6 +201,9 @@ class ArchitectureTest {
                     "ServerControl",
                     "Rejoin",
                     "Bootstrap",
+                    "Probes",
+                    "DataProbe",
+                    "LastUpstream",
                     // What they return for one operation.
                     "DataReplacement",
                     "PromotionWait",
