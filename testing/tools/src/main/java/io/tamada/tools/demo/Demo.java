@@ -94,13 +94,15 @@ public final class Demo {
                             : 1);
         }
         Demo demo = new Demo(cluster, folder, software.ctl(), synchronous);
-        boolean good = demo.run(flags.contains("keep") && !flags.contains("check"));
-        if (flags.contains("keep") && good) {
+        demo.run();
+        Outcome outcome = Outcome.of(flags, demo.failures, demo.slowSteps);
+        outcome.messages().forEach(System.out::println);
+        if (outcome.keepsCluster()) {
             demo.showConnection();
             Runtime.getRuntime().removeShutdownHook(cleanUp);
         }
         // The exit code reports a failure even without `--check`.
-        System.exit(good ? 0 : 1);
+        System.exit(outcome.exitCode());
     }
 
     private static void cleanUp(Cluster cluster) {
@@ -108,8 +110,7 @@ public final class Demo {
         cluster.close();
     }
 
-    /// @param allowsSlowSteps whether a long write gap is only a note, and not a failure
-    private boolean run(boolean allowsSlowSteps) {
+    private void run() {
         try {
             play();
         } catch (StepFailed | IOException | AssertionError e) {
@@ -118,14 +119,6 @@ public final class Demo {
         } catch (InterruptedException e) {
             failures.add("interrupted");
         }
-        if (allowsSlowSteps) {
-            slowSteps.forEach(
-                    step -> System.out.println("NOTE: " + step + "; the host may be busy"));
-        } else {
-            failures.addAll(slowSteps);
-        }
-        failures.forEach(failure -> System.out.println("FAILED: " + failure));
-        return failures.isEmpty();
     }
 
     private void play() throws IOException, InterruptedException {
