@@ -267,6 +267,8 @@ require_browser() {
     [ "${TAMADA_TIER:-}" != quick ] || return 0
     command -v chromedriver >/dev/null && command -v chromium >/dev/null || install chromium chromium-driver ||
         say "Chromium and its driver could not be installed (Debian: chromium, chromium-driver); the tests of the console are skipped." >&2
+    # It gives the browser a client certificate.
+    command -v pk12util >/dev/null || install libnss3-tools || true
 }
 
 # Fetches the package lists, which dev/servers/install needs. Only root can do this. Lists that are older than a day are fetched

@@ -79,6 +79,21 @@ class ForeignPagesTest {
     }
 
     @Test
+    void theConsoleGetsNoChallengeThatTheBrowserWouldAnswer() throws IOException {
+        try (RestServer server = server(PASSWORD)) {
+            Answer answer =
+                    RawHttp.send(
+                            server.address(),
+                            "POST",
+                            "/reload",
+                            "Sec-Fetch-Site: same-origin\r\n",
+                            "");
+            assertThat(answer.status()).isEqualTo(401);
+            assertThat(answer.header("WWW-Authenticate")).startsWith("Console ");
+        }
+    }
+
+    @Test
     void everyChangeIsGuardedAndNoReadIs() throws IOException {
         String foreign = "Host: 10.0.0.1:8008; Origin: http://evil.example";
         try (RestServer server = server(Map.of());

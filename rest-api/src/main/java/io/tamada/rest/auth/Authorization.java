@@ -118,7 +118,7 @@ public final class Authorization {
             Guard guard, Request request, @Nullable ClusterView view) throws InterruptedException {
         String header = request.authorization();
         if (header == null) {
-            return unauthorized("no auth header received");
+            return unauthorized(request, "no auth header received");
         }
         if (rateLimiter.isLimited(request.remote())
                 && !isFailsafeFromMember(guard, request, view)) {
@@ -131,7 +131,7 @@ public final class Authorization {
             return null;
         }
         rateLimiter.recordFailure(request.remote());
-        return unauthorized("not authenticated");
+        return unauthorized(request, "not authenticated");
     }
 
     /// Password guessing from a member's host must not block that member's failsafe requests.
@@ -150,7 +150,10 @@ public final class Authorization {
                 || (byMembers && view != null && members.contain(request.remote(), view));
     }
 
-    private static Response unauthorized(String text) {
-        return Response.text(401, text).with("WWW-Authenticate", "Basic realm=\"Patroni\"");
+    /// The console asks for the password itself. It gets a challenge that browsers do not know,
+    /// because they answer `Basic` with a prompt of their own.
+    private static Response unauthorized(Request request, String text) {
+        String scheme = "same-origin".equals(request.page().site()) ? "Console" : "Basic";
+        return Response.text(401, text).with("WWW-Authenticate", scheme + " realm=\"Patroni\"");
     }
 }

@@ -48,8 +48,10 @@ const STREAM_TIMEOUT = 25_000;
 function sendWith(login, path, method, body, signal) {
   const headers = { "Tamada-Recipient": `${encodeURIComponent(scope)}//`, ...login };
   if (body !== null) headers["Content-Type"] = "application/json";
-  // Omit the browser's credentials, or it would show its own sign-in prompt.
-  return fetch(".." + path, { method, headers, signal, credentials: "omit", body: body === null ? undefined : JSON.stringify(body) });
+  // A client certificate is one of the browser's credentials. Over HTTP they are omitted, because the member cannot recognize the
+  // console there, and its challenge would make the browser show its own sign-in prompt.
+  const ofBrowser = location.protocol === "https:" ? "same-origin" : "omit";
+  return fetch(".." + path, { method, headers, signal, credentials: ofBrowser, body: body === null ? undefined : JSON.stringify(body) });
 }
 
 // A page can stay open while its address goes to another service. The password therefore goes only to a server that has just

@@ -22,8 +22,7 @@ export function commands(state, done) {
   // form: takes the plan, and returns the dialog's `fields`, its `goText`, and the function that will `send` the command with the
   // query of the confirmed plan. It may add a `title`, the user's `choice` for the plan, an `update` of the fields for another plan,
   // a `check` of the fields, `danger`, and the condition under which the result `holds`.
-  function planned(title, query, form) {
-    const dialog = new Dialog(title, done);
+  function planned(title, query, form, dialog = new Dialog(title, done)) {
     const effects = make("div", { "aria-live": "polite" }), fields = make("div", { onchange: chooseAgain });
     let plan, asked, boxes, latest;
 
@@ -77,7 +76,7 @@ export function commands(state, done) {
       throw new Error("The cluster has changed meanwhile, so nothing was done yet. Read the dialog again.");
     }
 
-    dialog.load(async () => present(await readPlan()));
+    return dialog.load(async () => present(await readPlan()));
   }
 
   // Returns the field for the new leader, which begins with the plan's candidate.
@@ -157,10 +156,10 @@ export function commands(state, done) {
     }),
 
     drain: ({ name }) => planned(`Drain ${name}`, { action: "drain", member: name }, () =>
-      ({ goText: "Drain", send: () => command(of(name, "drain"), "POST", {}) })),
+      ({ goText: "Drain", send: confirmed => command(of(name, "drain") + confirmed, "POST", {}) })),
 
     undrain: ({ name }) => planned(`Undrain ${name}`, { action: "undrain", member: name }, () =>
-      ({ goText: "Undrain", send: () => command(of(name, "undrain"), "POST", {}) })),
+      ({ goText: "Undrain", send: confirmed => command(of(name, "undrain") + confirmed, "POST", {}) })),
 
     // The plan depends on the tag, so the dialog asks for that first.
     tag({ name }) {
@@ -168,7 +167,7 @@ export function commands(state, done) {
       const go = async () => {
         const tags = { [tag.value]: tagValue(value.value) };
         await planned(`Tag ${name}`, { action: "tag", member: name, tags: JSON.stringify(tags) }, plan =>
-          ({ fields: plan.steps.map(paragraph), goText: "Change the tag", send: () => command(of(name, "tags"), "PATCH", tags) }), dialog);
+          ({ fields: plan.steps.map(paragraph), goText: "Change the tag", send: confirmed => command(of(name, "tags") + confirmed, "PATCH", tags) }), dialog);
       };
       dialog.show({ title: `Tag ${name}`, body: [field("Tag", tag, "For example noloadbalance"), field("Value", value, "Leave empty to remove the tag")], goText: "Review", go });
     },

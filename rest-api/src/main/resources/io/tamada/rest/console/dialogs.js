@@ -38,7 +38,7 @@ export class Dialog {
         throw problem;
       }
     };
-    this.wait(attempt);
+    return this.wait(attempt);
   }
 
   #askBeforeDiscarding(event) {

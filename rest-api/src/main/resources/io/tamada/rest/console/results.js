@@ -32,6 +32,9 @@ export function removeOutdated(state) {
 // Milliseconds. A state that is requested sooner after an event may not show it yet.
 const SETTLED_AFTER = 2000;
 
+// Milliseconds. Patroni publishes a member's state only once per cycle, which is shorter than the default ttl.
+const PUBLISHED_AFTER = 30_000;
+
 // Each takes a state of the cluster, and returns true when it has reported the end.
 const followers = new Set();
 
@@ -69,13 +72,16 @@ function followSwitchover({ at, from, seenAt }) {
 // Shows the progress of a member's clone, until the member replicates again.
 export function followClone(name) {
   const report = reporter(`Reinitialize ${name}`);
-  let shown;
-  follow(({ cluster, lives }) => {
+  const begunAt = Date.now();
+  let shown, hasStopped = false;
+  follow(({ cluster, lives, shownAt }) => {
     const member = cluster.members.find(m => m.name === name), live = lives[name];
-    const alarm = live?.alarms[0];
+    const alarm = live?.alarms[0], replicates = ["streaming", "in archive recovery"].includes(member?.state);
+    hasStopped ||= !replicates;
+    if (!live && !hasStopped && shownAt < begunAt + PUBLISHED_AFTER) return false;
     const [kind, text] = !member ? ["bad", `${name} has left the cluster, so the result is unknown.`]
       : live?.task ? ["info", `${live.task}${live.task_detail ? ` (${live.task_detail})` : ""}…`]
-      : ["streaming", "in archive recovery"].includes(member.state) ? ["good", `${name} was reinitialized, and replicates again.`]
+      : replicates ? ["good", `${name} was reinitialized, and replicates again.`]
       : alarm ? ["warn", `${name} is not ready yet: ${alarm.message}`] : ["info", `${name} is ${member.state}…`];
     if (text !== shown) report(kind, shown = text);
     return kind === "good" || kind === "bad";

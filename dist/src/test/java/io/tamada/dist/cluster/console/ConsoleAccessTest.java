@@ -1,15 +1,22 @@
 package io.tamada.dist.cluster.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tamada.dist.Programs;
+import io.tamada.dist.cluster.fixture.Backends;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
+import io.tamada.harness.Shell;
+import io.tamada.harness.Software;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,6 +74,79 @@ class ConsoleAccessTest {
             assertThat(browser.run("return location.protocol")).isEqualTo("https:");
             page.awaitSummary("good", leader + " is the leader");
             restart(secure.standbys().getFirst(), true);
+        }
+    }
+
+    @Test
+    void anActionNeedsTheBrowsersClientCertificate() throws Exception {
+        assumeTrue(Programs.find("pk12util").isPresent(), "libnss3-tools is not installed");
+        Certificates authority = Certificates.authority(folder.resolve("client-pki"));
+        Certificates.Signed own = authority.sign("member", "127.0.0.1");
+        String settings =
+                """
+                restapi: {certfile: '%1$s', keyfile: '%2$s', cafile: '%3$s', verify_client: optional}
+                ctl: {certfile: '%1$s', keyfile: '%2$s', cacert: '%3$s'}
+                """
+                        .formatted(own.certificate(), own.key(), authority.ca());
+        try (Cluster secure =
+                CLUSTERS.in(folder.resolve("verifying")).members(2).settings(settings).start()) {
+            URI console = secure.awaitPrimary().rest().uri("/console/");
+            Member standby = secure.standbys().getFirst();
+            browser.open(console);
+            page.press("Restart " + standby);
+            page.confirm("Restart");
+            page.awaitText("#dialog-error", "client certificate required");
+
+            browser.close();
+            browser = WebDriver.start(homeWith(authority.signRsa("operator", "127.0.0.1")));
+            page = new ConsolePage(browser);
+            browser.open(console);
+            restart(standby, true);
+        }
+    }
+
+    /// Returns a home directory in which Chromium finds this certificate.
+    private static Path homeWith(Certificates.Signed certificate) throws Exception {
+        Path home = Files.createTempDirectory(folder, "browser");
+        Path store = Files.createDirectories(home.resolve(".pki/nssdb"));
+        String script =
+                """
+                openssl pkcs12 -export -in "$1" -passout pass: -out "$2/own.p12"
+                certutil -N --empty-password -d "sql:$2"
+                pk12util -i "$2/own.p12" -W '' -d "sql:$2"
+                """;
+        Shell.PLAIN.run("sh", "-ec", script, "sh", certificate.both(), store);
+        return home;
+    }
+
+    @Test
+    void itCommandsAMemberThatRunsPatroni() throws Exception {
+        Software software = Programs.patroni();
+        Path own = Files.createDirectory(folder.resolve("mixed"));
+        try (Cluster mixed = Backends.on("etcd", CLUSTERS, own).members(2).build()) {
+            Member tamada = mixed.members().getFirst();
+            Member patroni = mixed.members().getLast();
+            tamada.start();
+            mixed.awaitPrimary();
+            patroni.start(software);
+            mixed.awaitHealthy();
+            browser.open(tamada.rest().uri("/console/"));
+            page.awaitSummary("good", "2 of 2 members healthy");
+            restart(patroni, true);
+
+            String started = patroni.startTime();
+            page.reinitialize(patroni);
+            page.awaitMessage(patroni + " was reinitialized");
+            assertThat(patroni.startTime()).isNotEqualTo(started);
+
+            for (Member next : List.of(patroni, tamada)) {
+                mixed.awaitHealthy();
+                page.press("Make leader " + next);
+                page.confirm("Switch over");
+                page.awaitMessage("Successfully switched over to \"" + next + "\"");
+                page.awaitSummary("good", next + " is the leader · 2 of 2 members healthy");
+            }
+            page.awaitText("#history", tamada + " → " + patroni, patroni + " → " + tamada);
         }
     }
 

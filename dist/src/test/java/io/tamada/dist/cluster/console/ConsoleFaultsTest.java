@@ -11,6 +11,8 @@ import io.tamada.testkit.internal.Freezer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,6 +64,7 @@ class ConsoleFaultsTest {
         leader = cluster.awaitPrimary();
         host = cluster.membersExcept(leader).getFirst();
         other = cluster.membersExcept(leader).getLast();
+        browser.use("light", 1280, 900);
         browser.open(host.rest().uri("/console/"));
         page.awaitText("#summary", "3 of 3 members healthy");
     }
@@ -103,10 +106,7 @@ class ConsoleFaultsTest {
         page.schedule("2099-01-01T12:00");
         page.confirm("Switch over");
         page.awaitText("#sign-in-title", "Authentication required");
-        Map<String, Object> request =
-                Map.of("leader", leader.name(), "scheduled_at", "2098-06-01T12:00:00+00:00");
-        assertThat(host.rest().post("/switchover", request).statusCode()).isEqualTo(202);
-        page.awaitText("#notices", "2098");
+        scheduleSwitchover("2098-06-01T12:00:00+00:00");
 
         page.signIn();
         page.awaitText("#dialog-error", "The cluster has changed meanwhile");
@@ -118,14 +118,146 @@ class ConsoleFaultsTest {
         page.awaitMessage("It was cancelled.");
     }
 
+    private void scheduleSwitchover(String at) throws IOException {
+        Map<String, Object> request = Map.of("leader", leader.name(), "scheduled_at", at);
+        assertThat(host.rest().post("/switchover", request).statusCode()).isEqualTo(202);
+        page.awaitText("#notices", "Switchover on");
+    }
+
     @Test
-    void aReinitReportsItsEnd() throws IOException {
-        page.press("Reinitialize " + other);
-        page.awaitText("#dialog-body", "to confirm");
-        browser.run("document.querySelector('dialog [type=text]').value = '%s'".formatted(other));
-        page.confirm("Reinitialize");
+    void anOverriddenSettingNeedsAConfirmationAndItsValuesFitAPhone() throws IOException {
+        browser.use("light", 320, 900);
+        page.press("Edit configuration…");
+        page.signIn();
+        page.edit("c.postgresql.pg_hba = ['host replication replicator 192.0.2.1/32 reject']");
+        page.confirm("Show the change");
+        page.awaitText("#dialog-body", "postgresql.pg_hba", "overrides");
+        assertThat(browser.run(ConsoleScripts.BROKEN_WORDS)).isEmpty();
+        page.confirm("Apply");
+        page.awaitText("#dialog-error", "Confirm each of the warnings first");
+        assertThat(leader.rest().read("/config")).doesNotContain("192.0.2.1");
+
+        browser.run("document.querySelector('dialog [type=checkbox]').click()");
+        page.confirm("Apply");
+        page.awaitMessage("The configuration was changed.");
+        Eventually.await("it is stored", () -> leader.rest().read("/config").contains("192.0.2.1"));
+    }
+
+    @Test
+    void aReinitAsksAgainIfItWouldBlockCommitsAfterThePasswordPrompt() throws Exception {
+        String started = host.startTime();
+        cluster.configure(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
+        try {
+            cluster.awaitSynchronousStandby();
+            page.reinitialize(host);
+            page.awaitText("#sign-in-title", "Authentication required");
+            assertThat(page.text("#dialog-body")).doesNotContain("block");
+            other.stop();
+            page.awaitText("#notices", other + ": ");
+
+            page.signIn();
+            page.awaitText("#dialog-error", "The cluster has changed meanwhile");
+            page.awaitText("#dialog-body .bad", "All commits will block");
+            assertThat(host.startTime()).isEqualTo(started);
+        } finally {
+            other.start();
+            cluster.configure(Map.of("synchronous_mode", false, "synchronous_mode_strict", false));
+        }
+    }
+
+    @Test
+    void plannedWorkReportsItsEndAndShowsNothingInRed() throws IOException {
+        browser.run(ConsoleScripts.WATCH_RED);
+        page.reinitialize(other);
         page.signIn();
         page.awaitMessage(other + " was reinitialized");
+        for (Member member : List.of(other, leader)) {
+            page.press("Restart " + member);
+            page.confirm("Restart");
+            page.awaitText("#results .good", "Restart " + member, "restarted successfully");
+            cluster.awaitHealthy();
+        }
+        page.press("Make leader " + host);
+        page.confirm("Switch over");
+        page.awaitMessage("Successfully switched over");
+        page.awaitSummary("good", host + " is the leader · 3 of 3 members healthy");
+
+        assertThat(browser.run("return [...red].join(' | ')")).isEmpty();
+    }
+
+    @Test
+    void anAbandonedSwitchoverSaysWhyAndAppearsInTheHistory() throws Exception {
+        ProcessHandle receiver = walReceiverOf(other);
+        Freezer.freeze(receiver);
+        try {
+            leader.query("select pg_logical_emit_message(true, 'test', repeat('x', 100000))");
+            page.press("Make leader " + other);
+            page.confirm("Switch over");
+            page.signIn();
+            page.awaitText("#dialog-error", "Switchover failed: ", other.name());
+            browser.type(ESCAPE);
+            page.awaitText("#history", "Abandoned", "switchover from " + leader);
+        } finally {
+            Freezer.thaw(receiver);
+        }
+    }
+
+    private static ProcessHandle walReceiverOf(Member standby) throws SQLException {
+        String pid = standby.query("select pid from pg_stat_wal_receiver");
+        return ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+    }
+
+    @Test
+    void aSwitchoverThatComesDueDuringAPauseIsReportedAsMissed() throws Exception {
+        String at = leader.query("select to_json(now() + interval '15 s') #>> '{}'");
+        scheduleSwitchover(at);
+        cluster.configure(Map.of("pause", true));
+        try {
+            page.awaitText("#notices", "was missed, because the cluster is paused");
+            String late = "select (now() - interval '5 s' > '%s')::int".formatted(at);
+            Eventually.await("it is too late to catch up", () -> leader.query(late).equals("1"));
+        } finally {
+            cluster.configure(Map.of("pause", false));
+        }
+        page.awaitMessage("It did not take place: ");
+        assertThat(leader.isPrimary()).isTrue();
+    }
+
+    @Test
+    void aFailoverEndsAScheduledSwitchoverAndEveryLineKeepsItsLegend() throws IOException {
+        String legend = "figure:has(#lag-chart) .reading";
+        page.awaitText(legend, host.name(), other.name());
+        scheduleSwitchover("2098-06-01T12:00:00+00:00");
+        leader.killHost();
+        try {
+            Member next = cluster.awaitPrimaryAmong(List.of(host, other));
+            page.awaitMessage("It was dropped, because " + next + " has become the leader.");
+            assertThat(page.text("#notices")).doesNotContain("Switchover on");
+            page.awaitText(legend, next + " –");
+            assertThat(browser.run(ConsoleScripts.LINES_WITHOUT_LEGEND)).isEmpty();
+        } finally {
+            leader.start();
+        }
+    }
+
+    @Test
+    void aMemberThatLeavesDuringARefreshIsShownOnce() throws IOException {
+        browser.run(ConsoleScripts.LEADER_LEAVES);
+        page.awaitText("#summary", "of 4 members");
+        assertThat(browser.run("return document.querySelectorAll('.member').length"))
+                .isEqualTo("3");
+    }
+
+    @Test
+    void aPageThatLosesItsMemberTurnsRedAndShowsNoGreenLeader() throws IOException {
+        assertThat(browser.run(ConsoleScripts.HEADER_COLORS)).isEqualTo("grey grey green");
+        host.killHost();
+        try {
+            page.awaitSummary("bad", "This member is not responding");
+            assertThat(browser.run(ConsoleScripts.HEADER_COLORS)).isEqualTo("red red grey");
+        } finally {
+            host.start();
+        }
     }
 
     /// This test comes last, because it leaves the cluster broken.
@@ -134,8 +266,7 @@ class ConsoleFaultsTest {
     void aFailoverProposesTheBestStandbyAndALostMemberLinksToTheOthers() throws Exception {
         cluster.configure(Map.of("pause", true));
         page.awaitText("#summary", "paused");
-        String receiver = host.query("select pid from pg_stat_wal_receiver");
-        ProcessHandle stalled = ProcessHandle.of(Long.parseLong(receiver)).orElseThrow();
+        ProcessHandle stalled = walReceiverOf(host);
         Freezer.freeze(stalled);
         try {
             leader.query("select pg_logical_emit_message(true, 'test', repeat('x', 100000))");

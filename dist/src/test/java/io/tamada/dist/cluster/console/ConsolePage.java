@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.tamada.dcs.Json;
 import io.tamada.dist.Programs;
 import io.tamada.harness.Account;
+import io.tamada.harness.Member;
 import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,6 +63,14 @@ record ConsolePage(WebDriver browser) {
                 "const s = document.querySelector('dialog select'); s.value = %s; s.dispatchEvent(new Event('change', {bubbles: true}))"
                         .formatted(Json.compact(candidate)));
         awaitPlan();
+    }
+
+    /// Confirms the reinitialization of a member.
+    void reinitialize(Member member) throws IOException {
+        press("Reinitialize " + member);
+        awaitText("#dialog-body", "to confirm");
+        browser.run("document.querySelector('dialog [type=text]').value = '%s'".formatted(member));
+        confirm("Reinitialize");
     }
 
     /// Waits until the dialog shows the plan for what is chosen in it.

@@ -57,6 +57,57 @@ final class ConsoleScripts {
             for (const line of [header, outlook]) new MutationObserver(() => shown.add(line.textContent)).observe(line, { childList: true });
             """;
 
+    /// Collects in `red` everything that is shown in red from now on.
+    static final String WATCH_RED =
+            """
+            window.red = new Set();
+            new MutationObserver(() => document.querySelectorAll('#summary.bad, #notices .bad, .member.bad, #results .bad').forEach(n => red.add(n.innerText)))
+              .observe(document.body, { childList: true, subtree: true, attributeFilter: ['class'] });
+            """;
+
+    /// Names the colors of the summary, of the header's edge and of the leader's badge.
+    static final String HEADER_COLORS =
+            """
+            return [['#summary', 'color'], ['header', 'borderBottomColor'], ['.leads .role', 'backgroundColor']].map(([selector, property]) => {
+              const [r, g] = getComputedStyle(document.querySelector(selector))[property].match(/\\d+/g);
+              return r - g > 40 ? 'red' : g - r > 40 ? 'green' : 'grey';
+            }).join(' ');
+            """;
+
+    /// The colors of the lag chart's lines that its legend lacks.
+    static final String LINES_WITHOUT_LEGEND =
+            """
+            const figure = document.querySelector('figure:has(#lag-chart)');
+            return [...figure.querySelectorAll('path:not([d=""])')].map(line => line.classList[0]).filter(color => !figure.querySelector(`.key.${color}`)).join();
+            """;
+
+    /// The words of the values that are broken across lines.
+    static final String BROKEN_WORDS =
+            """
+            const broken = [];
+            for (const { firstChild: text } of document.querySelectorAll('dd, .lag strong, .changes td')) {
+              for (const { 0: word, index } of text.data.matchAll(/[\\w.:]+/g)) {
+                const range = new Range();
+                range.setStart(text, index);
+                range.setEnd(text, index + word.length);
+                if (range.getClientRects().length > 1) broken.push(word);
+              }
+            }
+            return broken.join();
+            """;
+
+    /// Makes each verdict call its leader missing, as one does that is read just after the list.
+    static final String LEADER_LEAVES =
+            """
+            const fetch = window.fetch;
+            window.fetch = async (url, options) => {
+              const response = await fetch(url, options);
+              if (!url.endsWith('/verdict')) return response;
+              const verdict = await response.json();
+              return Response.json({ ...verdict, missing: [verdict.leader] });
+            };
+            """;
+
     /// Draws a chart with many changes of the leader, and sets `overprinted` to the labels that
     /// overlap or leave it.
     static final String CROWDED_CHART =

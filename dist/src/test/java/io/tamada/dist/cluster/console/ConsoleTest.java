@@ -521,6 +521,7 @@ class ConsoleTest {
         page.confirm("Review");
         page.confirm("Change the tag");
         page.awaitMessage("the tag rack=7");
+        assertThat(page.dialogTitle()).isEmpty();
         cluster.ctl("tag", host.name(), "--unset", "rack", "--force");
     }
 

@@ -31,6 +31,12 @@ final class WebDriver implements AutoCloseable {
 
     private static final Pattern PORT = Pattern.compile("started successfully on port (\\d+)");
 
+    /// The browser presents a client certificate without asking which.
+    private static final Map<String, Object> PREFERENCES =
+            Map.of(
+                    "profile.content_settings.exceptions.auto_select_certificate",
+                    Map.of("*,*", Map.of("setting", Map.of("filters", List.of(Map.of())))));
+
     private final Process process;
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -90,7 +96,7 @@ final class WebDriver implements AutoCloseable {
                         "acceptInsecureCerts",
                         true,
                         "goog:chromeOptions",
-                        Map.of("args", flags),
+                        Map.of("args", flags, "prefs", PREFERENCES),
                         "goog:loggingPrefs",
                         Map.of("performance", "ALL", "browser", "ALL")));
     }
