@@ -7,7 +7,7 @@ import { refreshHistory, showJournal } from "./history.js";
 import { seconds } from "./format.js";
 import { $, make, say, show } from "./page.js";
 import { followOutcomes, removeOutdated } from "./results.js";
-import { notices, ownAlarms, showLease, showMembers } from "./topology.js";
+import { isReachable, notices, ownAlarms, showLease, showMembers } from "./topology.js";
 
 const EVERY = 5000, LEASE_EVERY = 1000, CHARTS_EVERY = 10_000;
 
@@ -46,7 +46,11 @@ async function refresh() {
   refreshJournal();
 }
 
+// The members that have ever sent their /live document. A later request also fails if this member is the one that is lost.
+const withConsole = new Set();
+
 function know(name, live) {
+  if (live) withConsole.add(name);
   state.lives[name] = live;
   if (name === state.live.leader) state.leaderAt = performance.now();
 }
@@ -95,7 +99,7 @@ function showAll() {
   say("failover", verdict.message);
   removeOutdated(state);
   followOutcomes(state);
-  showOtherConsoles(members.filter(m => m.name !== live.name && state.lives[m.name]));
+  showOtherConsoles(members.filter(m => m.name !== live.name && withConsole.has(m.name) && isReachable(m.name, verdict)));
   showAge();
   show("notices", notices(cluster, live, verdict, actions));
   showMembers(cluster, state.lives, live.name, verdict, actions);

@@ -44,6 +44,8 @@ export function showMembers(cluster, lives, self, verdict, actions) {
 
 const isDrained = (name, verdict) => verdict.reasons.some(({ member, code }) => member === name && ["member_drained", "member_away"].includes(code));
 
+export const isReachable = (name, verdict) => !verdict.reasons.some(({ member, code }) => member === name && ["member_unreachable", "member_away"].includes(code));
+
 function missingCard(name, verdict, actions) {
   const drained = isDrained(name, verdict);
   return make("li", { class: "member warn missing", "data-key": `missing ${name}`, "data-depth": 1 },
@@ -62,14 +64,13 @@ function cardOf(member, depth, live, isSelf, verdict, actions) {
   // The critical reasons come first.
   const reasons = verdict.reasons.filter(reason => reason.member === member.name);
   const health = reasons.length ? SEVERITY_COLORS[reasons[0].severity] : "good";
-  const reachable = !reasons.some(reason => ["member_unreachable", "member_away"].includes(reason.code));
   const card = make("li", { class: `member ${health}${leads ? " leads" : ""}`, "data-key": `member ${member.name}`, "data-depth": Math.min(depth, 4) },
     make("div", { class: "card" },
       make("div", { class: "name" },
         make("h3", {}, member.name),
         make("span", { class: "role" }, ROLES[member.role] || member.role),
         isSelf && make("span", { class: "quiet", title: "This member serves the console" }, "this member")),
-      make("p", { class: "state" }, reachable ? doing(member, live) : `unreachable · last published as ${member.state}`),
+      make("p", { class: "state" }, isReachable(member.name, verdict) ? doing(member, live) : `unreachable · last published as ${member.state}`),
       leads ? leaseOf() : lagOf(member),
       facts(member, live),
       make("div", { class: "member-actions" },

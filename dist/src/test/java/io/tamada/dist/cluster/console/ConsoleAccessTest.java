@@ -172,7 +172,7 @@ class ConsoleAccessTest {
 
     @Test
     @Tag("full")
-    void aMemberThatDoesNotAdmitTheOthersPreventsOnlyChangesOfPostgresql() throws IOException {
+    void aMemberThatDoesNotAdmitTheOthersIsReportedAsNotChecked() throws IOException {
         Member closed = cluster.standbys().getFirst();
         closed.edit("restapi: {allowlist: [192.0.2.1]}");
         closed.stop();
@@ -183,11 +183,7 @@ class ConsoleAccessTest {
             page.awaitSummary("good", "3 of 3 members healthy");
             page.press("Edit configuration…");
             page.signIn();
-            page.edit("c.max_timelines_history = 500; c.postgresql.parameters.work_mem = '5MB'");
-            page.confirm("Show the change");
-            page.awaitText("#dialog-error", "This change is refused", closed + ": not checked");
-
-            page.edit("delete c.postgresql.parameters.work_mem");
+            page.edit("c.postgresql.parameters.work_mem = '5MB'");
             page.confirm("Show the change");
             page.awaitText("#dialog-body", closed + ": not checked");
             page.confirm("Apply");

@@ -258,6 +258,7 @@ class ConsoleFaultsTest {
         } finally {
             host.start();
         }
+        page.awaitSummary("good", "3 of 3 members healthy");
     }
 
     /// This test comes last, because it leaves the cluster broken.
@@ -295,9 +296,13 @@ class ConsoleFaultsTest {
         other.killPostmaster();
         page.awaitText("#notices", "start it with tamadactl restart", "or end the pause");
 
+        // A member that is lost during a refresh fails the requests that it was passing on.
+        browser.run(
+                "const f = fetch; window.fetch = (url, options) => url.includes('/members/') ? Promise.reject(new Error()) : f(url, options)");
+        page.awaitRefresh();
         host.killHost();
         page.awaitSummary("bad", "This member is not responding");
-        assertThat(browser.run("return document.querySelector('#others a').href"))
+        assertThat(browser.run("return [...document.querySelectorAll('#others a')].join()"))
                 .isEqualTo(other.rest().uri("/console/").toString());
         assertThat(browser.run("return document.querySelector('#others').checkVisibility()"))
                 .isEqualTo("true");
