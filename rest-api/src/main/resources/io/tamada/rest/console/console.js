@@ -92,7 +92,8 @@ function showAll() {
   document.title = `${live.scope} – Tamada`;
   document.body.classList.remove("stale");
   const title = (verdict.activity ?? verdict.state).replace(/^./, first => first.toUpperCase());
-  health(COLORS[verdict.state],
+  // With an activity, such as a switchover, the cluster gets a leader by itself.
+  health(verdict.activity ? "warn" : COLORS[verdict.state],
     [title, verdict.leader ? `${verdict.leader} is the leader` : verdict.state === "unknown" ? "the leader does not respond" : "no leader is serving",
       `${verdict.healthy_members.length} of ${verdict.members.length + verdict.missing.length} members healthy`,
       ...(live.paused ? ["paused: no automatic failover"] : [])].join(" · "));
