@@ -139,11 +139,12 @@ back_up() { block recovery 'Scheduled backups' | run "$1" postgres; }
 
 add_backups() {
     each install_pgbackrest
-    block recovery 'Archive with pgBackRest' 2 >"$work/host1/archive.yml"
+    block recovery 'Archive with pgBackRest' 2 | run "$(primary)" postgres
+    block recovery 'Archive with pgBackRest' 3 >"$work/host1/archive.yml"
     run 1 <<<'tamadactl edit-config --force --apply /archive.yml'
     eventually on 1 sh -c '[ "$(tamadactl list | grep -c "^|.*archive_mode")" = 3 ]'
     run 1 <<<'tamadactl restart demo --rolling --force'
-    block recovery 'Archive with pgBackRest' 3 | run "$(primary)" postgres
+    block recovery 'Archive with pgBackRest' 4 | run "$(primary)" postgres
     each back_up
     run 1 postgres <<<'[ "$(pgbackrest info | grep -c "full backup:")" = 1 ]'
 }

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupsTest {
 
     private static final String PAGE = "recovery.md";
+    private static final String TOOLS = "reference/backups.md";
     private static final String ARCHIVE = "Archive with pgBackRest";
     private static final String STREAM = "Stream to Barman";
     private static final String INSERT = "INSERT INTO orders VALUES (1)";
@@ -39,7 +40,11 @@ class BackupsTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     private Procedure section(String heading) throws IOException {
-        return new Procedure(PAGE, heading)
+        return section(PAGE, heading);
+    }
+
+    private Procedure section(String page, String heading) throws IOException {
+        return new Procedure(page, heading)
                 .where("/var/lib/postgresql/drill", folder.resolve("drill"));
     }
 
@@ -151,7 +156,7 @@ class BackupsTest {
     }
 
     private Procedure barman(String heading) throws IOException {
-        return section(heading)
+        return section(TOOLS, heading)
                 .where(
                         "barman ",
                         "%s -c %s/barman.conf "
@@ -177,7 +182,7 @@ class BackupsTest {
                 clusters.in(folder)
                         .members(2)
                         .dcs(Dcs.etcd(clusters.etcd(folder).port()))
-                        .dynamic(new Page(PAGE).settings(STREAM))
+                        .dynamic(new Page(TOOLS).settings(STREAM))
                         .settings(
                                 "postgresql: {pg_hba: [local all all md5, host all all all md5, host replication all all md5], pre_promote: 'sh -c \"! mkdir %s\"'}"
                                         .formatted(allowed))
@@ -191,7 +196,7 @@ class BackupsTest {
                                         System.getProperty("user.name"),
                                         Files.createDirectory(folder.resolve("barman")),
                                         folder)
-                        + section(STREAM)
+                        + section(TOOLS, STREAM)
                                 .where("10.0.0.1,10.0.0.2,10.0.0.3", "127.0.0.1,127.0.0.1")
                                 .where("5432", old.postgresPort() + "," + next.postgresPort())
                                 .where("user=barman", "user=postgres")
