@@ -13,6 +13,9 @@ clients_are_routed() {
     eventually prints "$rows" sql 'host=10.0.0.9 port=5001' 'SELECT count(*) FROM written WHERE pg_is_in_recovery()'
 }
 
+# The guide's application has printed an order that the present primary took.
+application_writes() { grep -q "|10.0.0.$(primary)\$" "$work/host$proxy/orders"; }
+
 boot_installed
 say "Forming a cluster"
 for host in "${members[@]}"; do
@@ -62,8 +65,16 @@ done
 on "$former" sh -c 'ls /var/lib/tamada/tamada-*.aot' >/dev/null || fail "the agent wrote no class cache to TAMADA_START_CACHE"
 eventually has_standbys 2
 
+say "Connecting the guide's application"
+block getting-started '6. Create a user and a database' | on "$proxy" psql -Xq -v ON_ERROR_STOP=1 "$any_primary dbname=postgres user=postgres"
+block getting-started '7. Connect the application' >"$work/host$proxy/application"
+on "$proxy" systemd-run --quiet sh -c 'bash /application >/orders'
+eventually application_writes
+
 say "Powering off the primary's host"
 lost=$(primary)
 cut_power "$lost"
 eventually has_standbys 1
 clients_are_routed
+eventually application_writes
+block on-call '1. Check that a standby has taken over' | run "$(primary)"

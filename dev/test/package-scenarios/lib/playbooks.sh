@@ -26,7 +26,7 @@ boot_rebooted() {
 # killed once it prints `interrupt`. `target` replaces the page's time.
 play() {
     local command end=$((SECONDS + 1200)) answered=''
-    command=$(block operations "$1" | grep -m 1 ansible-playbook | sed "s|\$PWD/tamada_.*deb|/tamada.deb|; s/2026-01-31 12:00:00+00/${target:-}/")
+    command=$(block ansible "$1" | grep -m 1 ansible-playbook | sed "s|\$PWD/tamada_.*deb|/tamada.deb|; s/2026-01-31 12:00:00+00/${target:-}/")
     say "$1${interrupt:+, interrupted at: $interrupt}"
     echo "$command -vvv --diff ${2:-}; echo \$? >/result" >"$control/command"
     rm -f "$control"/{result,typed}
@@ -95,7 +95,7 @@ nothing_is_disclosed() {
 }
 
 run "$proxy" <<<'apt install ansible-core openssh-client; ssh-keygen -q -t ed25519 -N "" -f ~/.ssh/id_ed25519; echo "User admin" >~/.ssh/config'
-block operations Ansible | sed '1i cd' | run "$proxy"
+block ansible Ansible | sed '1i cd' | run "$proxy"
 for host in "${members[@]}"; do
     provide "$host"
 done

@@ -1,6 +1,6 @@
 ---
 # Copy this file to a directory of your own, and enter your hosts. Their names become the members' names.
-# The playbooks are described in docs/operations.md.
+# The playbooks are described in docs/ansible.md.
 tamada:
   hosts:
     node1: {ansible_host: 10.0.0.1}

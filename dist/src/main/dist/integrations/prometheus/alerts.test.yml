@@ -17,7 +17,7 @@ tests:
             exp_annotations:
               summary: Cluster demo is degraded
               description: 'Run `tamadactl doctor demo` for the reasons and their remedies.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#clusterdegraded
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#clusterdegraded
       - eval_time: 19m
         alertname: ClusterUnavailable
         exp_alerts:
@@ -25,7 +25,7 @@ tests:
             exp_annotations:
               summary: Cluster demo is unavailable
               description: 'Run `tamadactl doctor demo` for the reasons and their remedies.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#clusterunavailable
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#clusterunavailable
   - name: a failover within a minute does not alert, but a cluster that stays without a primary does
     interval: 15s
     input_series:
@@ -42,7 +42,7 @@ tests:
             exp_annotations:
               summary: Cluster demo has no leader
               description: 'Run `tamadactl why demo` to see what prevents a failover.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#clusterwithoutprimary
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#clusterwithoutprimary
   - name: only a standby that is 300 MB behind alerts, not a current standby or the primary
     interval: 1m
     input_series:
@@ -62,7 +62,7 @@ tests:
             exp_annotations:
               summary: b of demo is 286.1MiB behind
               description: 'Look for long queries on it (`max_standby_streaming_delay`), a slow disk or a slow network. A standby that lags by more than `maximum_lag_on_failover` is not promoted automatically.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#standbyfarbehind
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#standbyfarbehind
   - name: an unreachable member, and a member whose PostgreSQL is not running, but not one that is being cloned
     interval: 1m
     input_series:
@@ -79,12 +79,12 @@ tests:
             exp_annotations:
               summary: 'a:8008 is down'
               description: 'Check the host, `systemctl status tamada` and the logs.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#memberdown
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#memberdown
           - exp_labels: {severity: warning, scope: demo, name: b, instance: 'b:8008'}
             exp_annotations:
               summary: 'b:8008 is down'
               description: 'Check the host, `systemctl status tamada` and the logs.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#memberdown
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#memberdown
   - name: a standby that receives no WAL for more than a minute
     interval: 1m
     input_series:
@@ -98,7 +98,7 @@ tests:
             exp_annotations:
               summary: b of demo receives no WAL
               description: 'Run `tamadactl why demo` to see the cause.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#standbywithoutwal
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#standbywithoutwal
   - name: a hole in the archive and a lost voter, but not other alarms
     interval: 1m
     input_series:
@@ -114,7 +114,7 @@ tests:
             exp_annotations:
               summary: 'A restore of demo may lack commits: wal_not_archived'
               description: 'Run `tamadactl doctor demo` for the reasons and their remedies.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#backupsatrisk
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#backupsatrisk
       - eval_time: 6m
         alertname: FailoverAtRisk
         exp_alerts:
@@ -122,7 +122,7 @@ tests:
             exp_annotations:
               summary: 'demo may not recover from the next failure: dcs_voter_lost'
               description: 'Run `tamadactl doctor demo` for the reasons and their remedies.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#failoveratrisk
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#failoveratrisk
   - name: a cluster whose hosts are all down, beside one that has lost only one
     interval: 1m
     input_series:
@@ -143,7 +143,7 @@ tests:
             exp_annotations:
               summary: No member of demo responds
               description: 'Check the hosts, the network to them and `systemctl status tamada`. If the agents are running, look for the error on the Prometheus page of targets.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#clusterdown
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#clusterdown
   - name: members that have never answered
     interval: 1m
     input_series:
@@ -156,7 +156,7 @@ tests:
             exp_annotations:
               summary: No member of any cluster responds
               description: 'Check the hosts, the network to them and `systemctl status tamada`. If the agents are running, look for the error on the Prometheus page of targets.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#clusterdown
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#clusterdown
   - name: each alarm alerts with its own code and severity
     interval: 1m
     input_series:
@@ -169,13 +169,13 @@ tests:
           - exp_labels: {severity: critical, scope: demo, name: a, code: storage_fault}
             exp_annotations:
               summary: a of demo has the alarm storage_fault
-              description: 'Run `tamadactl list demo` for the remedy, and look up the code in Troubleshooting.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#memberneedshelp
+              description: 'Run `tamadactl list demo` for the remedy, and look up the code in the list of alarms.'
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#memberneedshelp
           - exp_labels: {severity: warning, scope: demo, name: a, code: overloaded}
             exp_annotations:
               summary: a of demo has the alarm overloaded
-              description: 'Run `tamadactl list demo` for the remedy, and look up the code in Troubleshooting.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#memberneedshelp
+              description: 'Run `tamadactl list demo` for the remedy, and look up the code in the list of alarms.'
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#memberneedshelp
   - name: the newest backup of any member counts
     interval: 1m
     input_series:
@@ -190,7 +190,7 @@ tests:
             exp_annotations:
               summary: demo has had no backup for two days
               description: 'Check `journalctl -u tamada-backup` on the primary, and take a backup there with `systemctl start tamada-backup`.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#backuptooold
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#backuptooold
   - name: a drained member is not down
     interval: 1m
     input_series:
@@ -206,4 +206,4 @@ tests:
             exp_annotations:
               summary: b:8008 is down
               description: 'Check the host, `systemctl status tamada` and the logs.'
-              runbook_url: file:///opt/tamada/docs/monitoring.md#memberdown
+              runbook_url: file:///opt/tamada/docs/reference/alerts.md#memberdown

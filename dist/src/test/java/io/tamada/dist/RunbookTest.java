@@ -25,18 +25,17 @@ class RunbookTest {
 
     private static final Pattern ENTRY = Pattern.compile("(?m)^(#+ (.+)\n\n)(Alarm: .+\n\n)?");
 
-    private final String runbook = SourceTree.text(Page.FOLDER.resolve("troubleshooting.md"));
-    private final String monitoring = SourceTree.text(Page.FOLDER.resolve("monitoring.md"));
+    private final String runbook = SourceTree.text(Page.FOLDER.resolve("reference/alarms.md"));
+    private final String alerts = SourceTree.text(Page.FOLDER.resolve("reference/alerts.md"));
 
     @Test
     void everyAlertHasAnEntry() {
-        Path alerts = Path.of("src/main/dist/integrations/prometheus/alerts.yml");
-        String section = monitoring.substring(monitoring.indexOf("\n## Prometheus alerts\n"));
+        Path rules = Path.of("src/main/dist/integrations/prometheus/alerts.yml");
 
-        assertThat(find("(?m)^### (.+)$", section))
+        assertThat(find("(?m)^## (.+)$", alerts))
                 .isNotEmpty()
                 .containsExactlyInAnyOrderElementsOf(
-                        find("- alert: (\\w+)", SourceTree.text(alerts)));
+                        find("- alert: (\\w+)", SourceTree.text(rules)));
     }
 
     @Test
@@ -55,7 +54,7 @@ class RunbookTest {
                                     : "$1Alarm: " + String.join(", ", own) + "\n\n";
                         });
         if (System.getProperty("scenarios.rewrite") != null) {
-            Files.writeString(Page.FOLDER.resolve("troubleshooting.md"), generated);
+            Files.writeString(Page.FOLDER.resolve("reference/alarms.md"), generated);
         } else {
             assertThat(runbook).contains("`storage_fault` (critical)").isEqualTo(generated);
         }

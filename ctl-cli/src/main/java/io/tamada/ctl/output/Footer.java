@@ -75,8 +75,8 @@ public final class Footer {
         return "  - " + reason.about() + ": " + text + codes(List.of(alarm));
     }
 
-    /// The troubleshooting guide is indexed by these. They come last, so that a script still finds
-    /// the member and the message where it expects them.
+    /// The list of alarms is indexed by these. They come last, so that a script still finds the
+    /// member and the message where it expects them.
     private static String codes(List<Alarm> alarms) {
         return alarms.stream()
                 .map(alarm -> " [" + alarm.code() + "]")

@@ -33,7 +33,7 @@ class MonitoringTest {
             Pattern.compile("(?s)- alert: (\\w+).*?description: '(.*?)'\n +runbook_url: (\\S+)");
 
     /// The title of a section, and its second paragraph, which is the advice.
-    private static final Pattern SECTION = Pattern.compile("### (\\w+)\n\n(?:.+\n)+\n((?:.+\n)+)");
+    private static final Pattern SECTION = Pattern.compile("## (\\w+)\n\n(?:.+\n)+\n((?:.+\n)+)");
 
     private static final Pattern LINK = Pattern.compile("\\[([^]]+)]\\([^)]+\\)");
 
@@ -56,16 +56,15 @@ class MonitoringTest {
     @Test
     void everyAlertLinksToItsSectionOfTheManualAndGivesTheSameAdvice() throws IOException {
         String rules = Files.readString(Integrations.DIRECTORY.resolve("prometheus/alerts.yml"));
-        String manual = Files.readString(Path.of("../docs/monitoring.md"));
+        String manual = Files.readString(Path.of("../docs/reference/alerts.md"));
         Map<String, String> given = new TreeMap<>();
         for (MatchResult rule : ALERT.matcher(rules).results().toList()) {
             given.put(rule.group(1), rule.group(2).replace("{{ $labels.scope }}", "demo"));
             assertThat(rule.group(3))
-                    .endsWith("/monitoring.md#" + rule.group(1).toLowerCase(Locale.ROOT));
+                    .endsWith("/reference/alerts.md#" + rule.group(1).toLowerCase(Locale.ROOT));
         }
         Map<String, String> documented = new TreeMap<>();
-        String alerts = manual.substring(manual.indexOf("\n## Prometheus alerts\n"));
-        for (MatchResult section : SECTION.matcher(alerts).results().toList()) {
+        for (MatchResult section : SECTION.matcher(manual).results().toList()) {
             String advice = LINK.matcher(section.group(2)).replaceAll("$1");
             documented.put(section.group(1), advice.strip().replace('\n', ' '));
         }

@@ -95,7 +95,7 @@ class StandbyClusterTest {
                 one(east));
         connection.ends();
         Process client =
-                new Procedure("getting-started.md", "6. Run failover drills")
+                new Procedure("planning.md", "Run failover drills")
                         .where("10.0.0.1,10.0.0.2,10.0.0.3", hosts(east))
                         .script(one(east));
         try {

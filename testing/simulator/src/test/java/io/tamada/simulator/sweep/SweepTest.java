@@ -131,7 +131,7 @@ class SweepTest {
         assertThat(Exemption.values())
                 .allSatisfy(exemption -> assertThat(page).contains("`" + exemption + "`"));
         assertThat(
-                        Files.readString(PROJECT.resolve("docs/planning.md"))
+                        Files.readString(PROJECT.resolve("docs/reference/guarantees.md"))
                                 .lines()
                                 .dropWhile(line ->
                                         !line.startsWith("| Situation when the host is lost"))
