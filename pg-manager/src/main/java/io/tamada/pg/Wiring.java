@@ -158,8 +158,8 @@ final class Wiring {
                         changes);
         server =
                 new ServerControl(
-                        instance,
                         background,
+                        instance,
                         runner,
                         session,
                         logins,
@@ -183,8 +183,8 @@ final class Wiring {
                         changes);
         rejoin =
                 new Rejoin(
-                        instance,
                         background,
+                        instance,
                         session,
                         logins,
                         sources,

@@ -1,5 +1,7 @@
 package io.tamada.pg;
 
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.data.DataCreation;
@@ -57,5 +59,10 @@ public final class ServerParts {
                         new OrphanedProcesses(instance, writers, actions),
                         actions,
                         new DataCreation());
+    }
+
+    /// Returns another instance for the same server, with the test's clock.
+    public PgInstance instance(TimeSource time) {
+        return new PgInstance(() -> settings, () -> ClusterSettings.DEFAULT, time, runner);
     }
 }

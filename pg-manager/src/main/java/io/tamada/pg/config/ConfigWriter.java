@@ -3,13 +3,10 @@ package io.tamada.pg.config;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.config.file.AutoConf;
 import io.tamada.pg.config.file.ConfigFileWriter;
-import io.tamada.pg.config.file.ConfigFiles;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.os.Wait;
 import io.tamada.pg.server.FileState;
-import io.tamada.pg.server.OrderedSettings;
-import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.RoleVariants;
@@ -43,27 +40,15 @@ final class ConfigWriter {
     private volatile String passwords = "";
     private volatile InstalledFiles installed = InstalledFiles.NONE;
 
-    private final DataDirectory data;
-    private final ConfigFiles files;
+    private final PgInstance instance;
     private final ConfigFileWriter fileWriter;
-    private final Postmaster postmaster;
     private final KeptSession sql;
-    private final OrderedSettings ordered;
     private final FileState state;
 
-    ConfigWriter(
-            DataDirectory data,
-            ConfigFiles files,
-            Postmaster postmaster,
-            KeptSession sql,
-            OrderedSettings ordered,
-            FileState state) {
-        this.data = data;
-        this.files = files;
-        fileWriter = new ConfigFileWriter(files);
-        this.postmaster = postmaster;
+    ConfigWriter(PgInstance instance, KeptSession sql, FileState state) {
+        this.instance = instance;
+        fileWriter = new ConfigFileWriter(instance.files());
         this.sql = sql;
-        this.ordered = ordered;
         this.state = state;
     }
 
@@ -101,15 +86,15 @@ final class ConfigWriter {
         markForReload(fileWriter.writeIdent(config.ident(), parameters));
         writeHosts(content);
         written = content;
-        List<Path> own = new ArrayList<>(List.of(files.conf()));
+        List<Path> own = new ArrayList<>(List.of(instance.files().conf()));
         if (config.hba() != null) {
-            own.add(files.hba());
+            own.add(instance.files().hba());
         }
         if (config.ident() != null) {
-            own.add(files.ident());
+            own.add(instance.files().ident());
         }
         if (config.hosts() != null) {
-            own.add(files.hosts());
+            own.add(instance.files().hosts());
         }
         installed = InstalledFiles.of(own);
     }
@@ -139,7 +124,8 @@ final class ConfigWriter {
     /// @param recovery null for a primary
     void writeMarks(@Nullable RecoverySettings recovery, boolean standby, PgVersion version)
             throws IOException {
-        markForReload(recovery != null && new AutoConf(data).setsAny(RecoverySettings.NAMES));
+        markForReload(
+                recovery != null && new AutoConf(instance.data()).setsAny(RecoverySettings.NAMES));
         fileWriter.writeRecoveryMarks(recovery, standby, version);
     }
 
@@ -151,7 +137,7 @@ final class ConfigWriter {
     /// files may take it for unused.
     void restorePasswordFile() {
         Content content = written;
-        if (content == null || passwords.isEmpty() || postmaster.process() == null) {
+        if (content == null || passwords.isEmpty() || instance.postmaster().process() == null) {
             return;
         }
         Path file = content.settings().pgpass;
@@ -172,8 +158,8 @@ final class ConfigWriter {
     /// An override that is in effect on a primary is removed only on the policy's order. The policy
     /// must see it first, because the standbys in `/sync` may lack transactions committed under it.
     void removeSyncOverride() throws IOException {
-        if (ordered.cluster().replication().isSynchronous()) {
-            markForReload(new AutoConf(data).remove(SyncSetting.NAME));
+        if (instance.clusterSettings().replication().isSynchronous()) {
+            markForReload(new AutoConf(instance.data()).remove(SyncSetting.NAME));
         }
     }
 
@@ -215,7 +201,7 @@ final class ConfigWriter {
 
     void signalReload() {
         state.reloadBegins();
-        if (!postmaster.signal(Signal.HUP)) {
+        if (!instance.postmaster().signal(Signal.HUP)) {
             state.requestReload();
         }
     }

@@ -122,14 +122,7 @@ public final class Configuration implements AutoCloseable {
         StreamLogin login = new StreamLogin(background, instance, sql, running, this::rewriteSoon);
         standby = new StandbySettings(instance, role, trials, login);
         heldBack = new HeldBackCommits(instance);
-        writer =
-                new ConfigWriter(
-                        instance.data(),
-                        instance.files(),
-                        instance.postmaster(),
-                        sql,
-                        ordered,
-                        state);
+        writer = new ConfigWriter(instance, sql, state);
         attempts = new StartAttempts(lastGood, instance.programs(), bootstrapping);
         restart = new RestartCheck(instance, unwritable, sql, trials, role);
         rewrites =

@@ -7,7 +7,6 @@ import io.tamada.pg.archive.Archive;
 import io.tamada.pg.config.trial.Trials;
 import io.tamada.pg.config.trial.Verdict;
 import io.tamada.pg.format.ControlFile;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.Parameters;
@@ -76,8 +75,7 @@ final class Contents {
                         ? ConfigPlan.beforeTrial(trials.untried(cluster, role), lastGood.inForce())
                         : lastGood.install(verdict);
         // A standby removes old segments whether or not they are archived.
-        boolean keepsWal =
-                standby && Archive.needsWal(new DataDirectory(settings.dataDir), settings.name);
+        boolean keepsWal = standby && Archive.needsWal(instance.data(), settings.name);
         ServerConfig config =
                 keepsWal ? choice.config().with(Archive.retention(version)) : choice.config();
         Parameters parameters =

@@ -13,11 +13,11 @@ import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SourceHistory;
-import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.SourceContent;
@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -54,25 +53,15 @@ final class DivergedWal {
     /// The number of lost commits in each directory with saved WAL.
     private volatile Map<Path, Long> lost = Map.of();
 
-    private final Supplier<ServerSettings> settings;
+    private final PgInstance instance;
     private final DataStore store;
-    private final ControlFile controlFile;
-    private final WalRecords records;
     private final RewindSource source;
     private final DataDirectory data;
     private final Job job;
 
-    DivergedWal(
-            Background background,
-            Supplier<ServerSettings> settings,
-            DataStore store,
-            ControlFile controlFile,
-            WalRecords records,
-            RewindSource source) {
-        this.settings = settings;
+    DivergedWal(Background background, PgInstance instance, DataStore store, RewindSource source) {
+        this.instance = instance;
         this.store = store;
-        this.controlFile = controlFile;
-        this.records = records;
         this.source = source;
         data = store.directory();
         job = background.job(JobKind.SAVED_WAL);
@@ -93,7 +82,9 @@ final class DivergedWal {
     /// @param own the lineage of the local data
     void update(Lineage own) {
         lineage = own;
-        job.poll(JobKind.SAVED_WAL.interval(), () -> findLost(new SavedWal(settings.get(), store)));
+        job.poll(
+                JobKind.SAVED_WAL.interval(),
+                () -> findLost(new SavedWal(instance.settings(), store)));
     }
 
     /// A list can be long, so it is counted only once.
@@ -131,7 +122,7 @@ final class DivergedWal {
     /// @throws IOException if acknowledged commits could be erased; the data must be kept then
     @Nullable String save(ServerAddress address, boolean diverged)
             throws IOException, InterruptedException {
-        ControlFile.Read read = controlFile.readAll(CONTROL_WAIT);
+        ControlFile.Read read = instance.control().readAll(CONTROL_WAIT);
         List<LostCommits.Wal> branches = branches(read);
         if (branches.isEmpty()) {
             return null;
@@ -156,7 +147,8 @@ final class DivergedWal {
                             : null;
             fork = found != null ? found.fork() : fork;
             if (fork != null) {
-                try (LostCommits commits = LostCommits.after(fork, data, records, wal)) {
+                try (LostCommits commits =
+                        LostCommits.after(fork, data, instance.walRecords(), wal)) {
                     if (found != null && !found.exact()) {
                         commits.mayIncludeCommon();
                     }
@@ -288,7 +280,7 @@ final class DivergedWal {
 
     private void makeRoomFor(SavedWal.Room repair) {
         try {
-            new SavedWal(settings.get(), store).makeRoomFor(repair);
+            new SavedWal(instance.settings(), store).makeRoomFor(repair);
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -320,7 +312,7 @@ final class DivergedWal {
         }
         sentence +=
                 acknowledged ? "" : "; they were probably still waiting for a synchronous standby";
-        SavedWal saved = new SavedWal(settings.get(), store);
+        SavedWal saved = new SavedWal(instance.settings(), store);
         try {
             sentence += "; their WAL is saved in " + saved.save(commits, acknowledged, repair);
         } catch (IOException e) {

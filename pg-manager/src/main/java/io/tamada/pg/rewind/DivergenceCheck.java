@@ -10,7 +10,6 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.data.DataStore;
-import io.tamada.pg.format.BranchStart;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.SourceHistory;

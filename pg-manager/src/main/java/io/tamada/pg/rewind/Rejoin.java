@@ -42,8 +42,8 @@ public final class Rejoin {
     private final Rewind rewind;
 
     public Rejoin(
-            PgInstance instance,
             Background background,
+            PgInstance instance,
             KeptSession sql,
             Logins logins,
             SourceCheck sources,
@@ -59,14 +59,7 @@ public final class Rejoin {
         RewindSource source = new RewindSource(instance::settings, logins, sources);
         divergence = new DivergenceCheck(instance, store, sql, ownWal, logins, source, role);
         stoppedWal = new StoppedWal(instance.control(), instance.data());
-        divergedWal =
-                new DivergedWal(
-                        background,
-                        instance::settings,
-                        store,
-                        instance.control(),
-                        instance.walRecords(),
-                        source);
+        divergedWal = new DivergedWal(background, instance, store, source);
         crashRecovery = new CrashRecovery(instance, store, writers, run);
         stalledRewind = new StalledRewind(instance.time(), orphans, source, role);
         rewind =

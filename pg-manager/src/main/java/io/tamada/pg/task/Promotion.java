@@ -62,8 +62,8 @@ final class Promotion {
     private final Job configuring;
 
     Promotion(
-            PgInstance instance,
             Background background,
+            PgInstance instance,
             KeptSession sql,
             Archive archive,
             Configuration configuration,

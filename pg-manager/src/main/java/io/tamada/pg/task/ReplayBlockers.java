@@ -2,14 +2,11 @@ package io.tamada.pg.task;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
-import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.action.Effects;
-import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.Postmaster;
+import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.ConflictingQueries;
 import io.tamada.pg.sql.KeptSession;
@@ -48,11 +45,8 @@ final class ReplayBlockers {
     private static final String IN_TRANSACTION =
             "pid IN (SELECT pid FROM pg_locks WHERE locktype = 'virtualxid' AND granted)";
 
-    private final TimeSource time;
-    private final DataDirectory data;
-    private final Postmaster postmaster;
+    private final PgInstance instance;
     private final KeptSession sql;
-    private final WalRecords records;
     private final Actions actions;
     private @Nullable BlockerPlan plan;
 
@@ -62,18 +56,9 @@ final class ReplayBlockers {
     /// The PIDs of the sessions that were last told to end.
     private List<String> ending = List.of();
 
-    ReplayBlockers(
-            TimeSource time,
-            DataDirectory data,
-            Postmaster postmaster,
-            KeptSession sql,
-            WalRecords records,
-            Actions actions) {
-        this.time = time;
-        this.data = data;
-        this.postmaster = postmaster;
+    ReplayBlockers(PgInstance instance, KeptSession sql, Actions actions) {
+        this.instance = instance;
         this.sql = sql;
-        this.records = records;
         this.actions = actions;
     }
 
@@ -86,7 +71,7 @@ final class ReplayBlockers {
         if (position == null) {
             return false;
         }
-        BlockerPlan now = BlockerPlan.at(position, plan, time.nanos());
+        BlockerPlan now = BlockerPlan.at(position, plan, instance.time().nanos());
         if (!now.equals(plan)) {
             record = recordAt(Lsn.parse(position));
             ending = List.of();
@@ -104,7 +89,7 @@ final class ReplayBlockers {
         Step step =
                 now.next(
                         new BlockerPlan.Facts(
-                                sql.one(identified) != null, hasLooked(), time.nanos()));
+                                sql.one(identified) != null, hasLooked(), instance.time().nanos()));
         List<String> ended =
                 switch (step) {
                     case Step.Wait() -> List.of();
@@ -118,7 +103,7 @@ final class ReplayBlockers {
                 };
         if (!ended.isEmpty()) {
             ending = ended;
-            plan = now.after(step, time.nanos());
+            plan = now.after(step, instance.time().nanos());
         }
         return true;
     }
@@ -130,7 +115,7 @@ final class ReplayBlockers {
 
     /// On a busy host, the startup process may still wait for a CPU when its time has come.
     private boolean hasLooked() {
-        OsProcess startup = ServerProcesses.listedStartup(postmaster);
+        OsProcess startup = ServerProcesses.listedStartup(instance.postmaster());
         return startup == null || startup.isSleeping();
     }
 
@@ -163,7 +148,7 @@ final class ReplayBlockers {
         int checkpointed =
                 Integer.parseInt(
                         String.valueOf(sql.one("SELECT timeline_id FROM pg_control_checkpoint()")));
-        int timeline = new HistoryFiles(data).timelineAt(position, checkpointed);
-        return records.describe(Timeline.of(timeline), position, READ_TIMEOUT);
+        int timeline = new HistoryFiles(instance.data()).timelineAt(position, checkpointed);
+        return instance.walRecords().describe(Timeline.of(timeline), position, READ_TIMEOUT);
     }
 }

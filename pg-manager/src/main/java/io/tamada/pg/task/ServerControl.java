@@ -50,8 +50,8 @@ public final class ServerControl {
     private final ReplayRelease replayRelease;
 
     public ServerControl(
-            PgInstance instance,
             Background background,
+            PgInstance instance,
             CommandRunner runner,
             KeptSession sql,
             Logins logins,
@@ -76,8 +76,8 @@ public final class ServerControl {
         TaskScripts scripts = new TaskScripts(instance::settings, runner);
         start =
                 new ServerStart(
-                        instance,
                         background,
+                        instance,
                         sql,
                         logins,
                         store,
@@ -112,8 +112,8 @@ public final class ServerControl {
         restart = new ServerRestart(instance, configuration, role, stop, start);
         promotion =
                 new Promotion(
-                        instance,
                         background,
+                        instance,
                         sql,
                         archive,
                         configuration,
@@ -132,13 +132,7 @@ public final class ServerControl {
     /// Each user gets its own, because they run on different threads.
     private static ReplayBlockers replayBlockers(
             PgInstance instance, KeptSession sql, Actions actions) {
-        return new ReplayBlockers(
-                instance.time(),
-                instance.data(),
-                instance.postmaster(),
-                sql,
-                instance.walRecords(),
-                actions);
+        return new ReplayBlockers(instance, sql, actions);
     }
 
     public TaskResult start(StartMode mode, Duration timeout, TaskProgress progress, long fence)

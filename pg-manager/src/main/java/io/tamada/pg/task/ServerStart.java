@@ -92,8 +92,8 @@ final class ServerStart {
     private final Job lateStart;
 
     ServerStart(
-            PgInstance instance,
             Background background,
+            PgInstance instance,
             KeptSession sql,
             Logins logins,
             DataStore store,

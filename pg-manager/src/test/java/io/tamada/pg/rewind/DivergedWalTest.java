@@ -107,10 +107,8 @@ class DivergedWalTest {
             DivergedWal wal =
                     new DivergedWal(
                             background,
-                            () -> site.settings,
+                            site.instance,
                             site.store,
-                            site.control,
-                            new WalRecords(site.data, site.binaries, site.runner),
                             new RewindSource(() -> site.settings, site.logins, site.sources));
             wal.expect(status);
             return Objects.requireNonNull(wal.save(two.site().logins.localAddress(false), true));

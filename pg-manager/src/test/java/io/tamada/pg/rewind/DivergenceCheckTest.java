@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
-import io.tamada.pg.format.BranchStart;
 import io.tamada.pg.format.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,6 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
-import io.tamada.pg.format.WalRecords;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.sql.Sql;
@@ -95,13 +94,7 @@ class ReplayBlockersTest extends ServerFixture {
             ManualTime time = new ManualTime();
             ServerParts site = standby.site();
             ReplayBlockers blockers =
-                    new ReplayBlockers(
-                            time,
-                            site.data,
-                            site.postmaster,
-                            site.sql,
-                            new WalRecords(site.data, site.binaries, site.runner),
-                            site.actions);
+                    new ReplayBlockers(site.instance(time), site.sql, site.actions);
             slow.signal(Signal.STOP);
             try {
                 TestServer.awaitTrue("the suspension", () -> !slow.isSleeping());

@@ -5,7 +5,6 @@ import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.time.Deadline;
-import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
@@ -240,7 +239,7 @@ public final class Trials implements AutoCloseable {
 
     /// Whether a command begins with the name of a program that does not exist.
     public boolean lacksProgram(String command) throws InterruptedException {
-        return CommandTrial.lacksProgram(new DataDirectory(instance.settings().dataDir), command);
+        return CommandTrial.lacksProgram(instance.data(), command);
     }
 
     /// Tries settings on the caller's thread, and installs nothing.

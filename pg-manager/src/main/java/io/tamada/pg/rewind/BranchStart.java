@@ -1,7 +1,9 @@
-package io.tamada.pg.format;
+package io.tamada.pg.rewind;
 
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
+import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.WalStream;
 import java.io.IOException;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Two standbys at the same position can be promoted one after the other. Their timelines then have
 /// the same number and start position, so neither PostgreSQL nor the history files distinguish
 /// them. But each starts with a record that contains the timestamp of the promotion.
-public record BranchStart(Timeline timeline, Lsn fork, Lsn end) {
+record BranchStart(Timeline timeline, Lsn fork, Lsn end) {
 
     /// More than the size of the first record.
     private static final int ENOUGH = 512;
@@ -26,7 +28,7 @@ public record BranchStart(Timeline timeline, Lsn fork, Lsn end) {
     /// nothing is written yet or the segments have been removed.
     ///
     /// @param replication a connection to the source; unusable afterwards
-    public boolean differs(DataDirectory data, long segmentSize, RemoteSession replication)
+    boolean differs(DataDirectory data, long segmentSize, RemoteSession replication)
             throws SQLException, InterruptedException {
         long offset = fork.value() % segmentSize;
         int length = (int) Math.min(Math.min(ENOUGH, end.minus(fork)), segmentSize - offset);
@@ -53,7 +55,7 @@ public record BranchStart(Timeline timeline, Lsn fork, Lsn end) {
     }
 
     /// Returns the name of the WAL segment that contains the timeline switch.
-    public String fileName(long segmentSize) {
+    String fileName(long segmentSize) {
         return WalSegment.name(timeline, fork, segmentSize);
     }
 
