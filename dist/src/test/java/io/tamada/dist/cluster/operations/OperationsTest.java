@@ -178,7 +178,7 @@ class OperationsTest {
         Member renamed = node(2);
         Path kept = Files.createFile(renamed.data().resolve("not-copied-anew"));
         Procedure renaming =
-                new Procedure("operations.md", "Rename a member or change its address");
+                new Procedure("reference/maintenance.md", "Rename a member or change its address");
         renaming.run("systemctl stop tamada", renamed);
         renaming.run("sed -i 's/^name: node2$/name: node4/' /etc/tamada/node.yml", renamed);
         renaming.run("systemctl start tamada", renamed);
