@@ -1,6 +1,7 @@
 package io.tamada.pg;
 
 import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
@@ -16,6 +17,7 @@ import io.tamada.pg.task.ServerControl;
 import io.tamada.pg.timeline.ResentSegment;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Dispatches the engine's short operations to the components that implement them.
@@ -64,12 +66,13 @@ final class Orders {
     }
 
     OrderResult apply(PostgresOrder order, Deadline by) throws InterruptedException {
-        String detached = creation.isFilling() ? null : postmaster.checkedFault();
-        if (detached == null) {
+        Optional<Finding> detached =
+                creation.isFilling() ? Optional.empty() : postmaster.checkedFault();
+        if (detached.isEmpty()) {
             configuration.join();
         } else if (!(order instanceof PostgresOrder.Configure)) {
             // Configure only stores the settings while the server is not known to be ready.
-            return new OrderResult.Failed(detached);
+            return new OrderResult.Failed(detached.get().text());
         }
         return switch (order) {
             case PostgresOrder.Configure(ClusterSettings cluster) -> {

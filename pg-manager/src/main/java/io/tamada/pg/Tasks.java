@@ -49,9 +49,9 @@ final class Tasks {
 
         if (!(task instanceof PostgresTask.Stop || task instanceof PostgresTask.Reinitialize)) {
             var _ = postmaster.search();
-            String fault = postmaster.fault();
-            if (fault != null) {
-                return new TaskResult.Failed(fault, true);
+            Optional<Finding> fault = postmaster.fault();
+            if (fault.isPresent()) {
+                return new TaskResult.Failed(fault.get().text(), true);
             }
         }
         boolean replaces =

@@ -1,6 +1,7 @@
 package io.tamada.pg.health;
 
 import io.tamada.ha.model.DataFacts;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.StorageFault;
@@ -17,6 +18,7 @@ import io.tamada.pg.timeline.LocalLineage;
 import io.tamada.pg.timeline.OriginFile;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the facts about the data directory current.
@@ -62,7 +64,7 @@ public final class DataProbe implements AutoCloseable {
                 new DataFacts(
                         store.location(),
                         history,
-                        instance.postmaster().fault() == null
+                        instance.postmaster().fault().isEmpty()
                                 ? store.interrupted()
                                 : DataFacts.Interrupted.NOTHING,
                         RecoverySettings.readsArchive(
@@ -81,7 +83,7 @@ public final class DataProbe implements AutoCloseable {
     /// Whether the data directory is no longer the server's. This reads the disk, so the HA loop
     /// must not call it.
     public boolean isDetached() {
-        return !store.isFilling() && instance.postmaster().checkedFault() != null;
+        return !store.isFilling() && instance.postmaster().checkedFault().isPresent();
     }
 
     public DataFacts facts() {
@@ -98,15 +100,15 @@ public final class DataProbe implements AutoCloseable {
 
     private @Nullable StorageFault storageFault() {
         StorageFault disk = storage.fault();
-        String detached = instance.postmaster().fault();
-        if (detached == null) {
+        Optional<Finding> detached = instance.postmaster().fault();
+        if (detached.isEmpty()) {
             detachedSinceNanos = null;
             return disk;
         }
         long now = instance.time().nanos();
         long since = Objects.requireNonNullElse(detachedSinceNanos, now);
         detachedSinceNanos = since;
-        return new StorageFault(detached, true, Duration.ofNanos(now - since), true);
+        return new StorageFault(detached.get().text(), true, Duration.ofNanos(now - since), true);
     }
 
     @Override

@@ -119,7 +119,7 @@ public final class LastUpstream {
                             || own.systemId()
                                     .value()
                                     .equals(SourceHistory.Identity.of(session).systemId()))
-                    && (sources.refusal(address, session) == null || receivesWal(address, by));
+                    && (sources.refusal(address, session).isEmpty() || receivesWal(address, by));
         } catch (SQLException e) {
             // A server without an access rule for this host does not have it as a member. One that
             // is full, is starting or wants another password may well be the primary.

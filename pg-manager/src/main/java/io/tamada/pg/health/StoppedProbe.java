@@ -1,6 +1,7 @@
 package io.tamada.pg.health;
 
 import io.tamada.ha.model.ControlData;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
@@ -9,6 +10,7 @@ import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRun;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Determines the state of the data while no server runs on it.
@@ -27,9 +29,9 @@ final class StoppedProbe {
     }
 
     LocalPostgres look(boolean crashed, Deadline within) throws InterruptedException {
-        String fault = instance.postmaster().fault();
-        if (fault != null) {
-            return new LocalPostgres.NoData(fault);
+        Optional<Finding> fault = instance.postmaster().fault();
+        if (fault.isPresent()) {
+            return new LocalPostgres.NoData(fault.get().text());
         }
         LocalPostgres absent = store.absence();
         if (absent != null) {

@@ -46,7 +46,7 @@ final class StorageProbe implements AutoCloseable {
 
     private final DataCreation creation;
     private final DataDirectory data;
-    private final Supplier<@Nullable String> detachment;
+    private final Supplier<Optional<Finding>> detachment;
     private final Runnable changed;
     private final Job job;
 
@@ -64,7 +64,7 @@ final class StorageProbe implements AutoCloseable {
             Background background,
             DataCreation creation,
             DataDirectory data,
-            Supplier<@Nullable String> detachment,
+            Supplier<Optional<Finding>> detachment,
             Runnable changed) {
         time = background.time();
         job = background.job(JobKind.STORAGE_PROBE);
@@ -113,7 +113,7 @@ final class StorageProbe implements AutoCloseable {
         boolean detached;
         state = new State(begun, last.suspected(), before);
         try {
-            detached = !creation.isFilling() && detachment.get() != null;
+            detached = !creation.isFilling() && detachment.get().isPresent();
             Optional<Finding> problem = detached ? Optional.empty() : problem();
             long since = before == null ? begun : before.sinceNanos();
             Found found =

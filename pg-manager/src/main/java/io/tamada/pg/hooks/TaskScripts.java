@@ -1,11 +1,14 @@
 package io.tamada.pg.hooks;
 
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.settings.ShellWords;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,30 +28,32 @@ public final class TaskScripts {
 
     /// A failure is only logged.
     public void beforeStop() throws InterruptedException {
-        String problem = run("before_stop", settings.get().hooks.beforeStop(), () -> {});
-        if (problem != null) {
-            LOG.log(System.Logger.Level.WARNING, problem);
+        Optional<Finding> problem = run("before_stop", settings.get().hooks.beforeStop(), () -> {});
+        if (problem.isPresent()) {
+            LOG.log(System.Logger.Level.WARNING, problem.get().text());
         }
     }
 
-    /// @return null if the promotion may go on, otherwise how the script has failed
-    public @Nullable String prePromote(TaskProgress progress) throws InterruptedException {
+    /// @return nothing if the promotion may go on, otherwise how the script has failed
+    public Optional<Finding> prePromote(TaskProgress progress) throws InterruptedException {
         return run(
                 "pre_promote",
                 settings.get().hooks.prePromote(),
                 () -> progress.detail("pre_promote"));
     }
 
-    private @Nullable String run(String name, @Nullable String script, Runnable begins)
+    private Optional<Finding> run(String name, @Nullable String script, Runnable begins)
             throws InterruptedException {
         if (script == null || script.isBlank()) {
-            return null;
+            return Optional.empty();
         }
         begins.run();
         CommandResult result =
                 runner.run(
                         Command.of(ShellWords.split(script)).ofUser("postgresql." + name),
                         settings.get().startTimeout);
-        return result.succeeded() ? null : result.problem(name);
+        return result.succeeded()
+                ? Optional.empty()
+                : Optional.of(AlarmCode.OTHER.finding(result.problem(name), ""));
     }
 }

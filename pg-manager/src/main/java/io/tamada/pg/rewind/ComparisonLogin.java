@@ -1,10 +1,12 @@
 package io.tamada.pg.rewind;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -95,9 +97,9 @@ final class ComparisonLogin {
         ServerAddress address = source.checks().primaryOf(given);
         RemoteSession session = source.asReplication(address);
         try {
-            String refusal = source.checks().refusalForRepair(address, session);
-            if (refusal != null) {
-                throw new NotPrimaryException(refusal);
+            Optional<Finding> refusal = source.checks().refusalForRepair(address, session);
+            if (refusal.isPresent()) {
+                throw new NotPrimaryException(refusal.get().text());
             }
             return session;
         } catch (SQLException | RuntimeException e) {

@@ -70,7 +70,7 @@ record OverwrittenWal(
             }
             first = false;
         }
-        return own.isAfter(sourceEnd) && source.checks().refusal(address) == null
+        return own.isAfter(sourceEnd) && source.checks().refusal(address).isEmpty()
                 ? new Found(new Fork(wal.timeline(), sourceEnd), true)
                 : null;
     }

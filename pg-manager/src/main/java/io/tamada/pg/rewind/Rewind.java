@@ -443,7 +443,7 @@ final class Rewind {
         }
         boolean usable = control.read(CONTROL_FILE_TIMEOUT) != null;
         try {
-            boolean sourceIsHealthy = source.checks().refusal(address) == null;
+            boolean sourceIsHealthy = source.checks().refusal(address).isEmpty();
             return usable && !sourceIsHealthy;
         } catch (SQLException e) {
             return usable;

@@ -211,13 +211,7 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
             return obstacle(
                     "pg_rewind cannot copy the socket in the source's data directory: change its unix_socket_directories");
         }
-        String unreadable = source.unreadable();
-        if (unreadable == null) {
-            return Optional.empty();
-        }
-        return obstacle(
-                "the source cannot read all of its data directory (%s): remove that file there, or change its owner"
-                        .formatted(unreadable));
+        return source.unreadable();
     }
 
     /// Counts only what is certain to be needed, and all that the rewind may free.

@@ -133,15 +133,15 @@ public final class Postmaster {
     }
 
     /// Returns why nothing may be started, written or deleted in the data directory, as of the last
-    /// [#find]; null if there is no such reason.
-    public @Nullable String fault() {
-        return fault;
+    /// [#find]; empty if there is no such reason.
+    public Optional<Finding> fault() {
+        return Optional.ofNullable(fault).map(text -> AlarmCode.STORAGE_FAULT.finding(text, ""));
     }
 
     /// Like [#fault], after a new [#find].
-    public @Nullable String checkedFault() {
+    public Optional<Finding> checkedFault() {
         var _ = find();
-        return fault;
+        return fault();
     }
 
     /// Returns the PID file with the server's address. It is never that of another server.

@@ -85,7 +85,7 @@ public final class SourceCheck {
         if (each.size() > 1) {
             for (ServerAddress one : each) {
                 try {
-                    if (refusal(one) == null) {
+                    if (refusal(one).isEmpty()) {
                         return one;
                     }
                 } catch (SQLException e) {
@@ -96,30 +96,33 @@ public final class SourceCheck {
         return address;
     }
 
-    /// Returns null if the server is a primary, otherwise why it cannot be used.
-    public @Nullable String refusal(ServerAddress address) throws SQLException {
+    /// Returns nothing if the server is a primary, otherwise why it cannot be used.
+    public Optional<Finding> refusal(ServerAddress address) throws SQLException {
         try (RemoteSession connection = logins.openForRepair(logins.replication(address))) {
             return refusalForRepair(address, connection);
         }
     }
 
     /// The same with an open replication connection.
-    public @Nullable String refusalForRepair(ServerAddress address, RemoteSession replication)
+    public Optional<Finding> refusalForRepair(ServerAddress address, RemoteSession replication)
             throws SQLException {
         return refusal(logins.asRewind(address).forRepair(), replication);
     }
 
     /// The same for a caller that cannot wait for a slow login.
-    public @Nullable String refusal(ServerAddress address, RemoteSession replication)
+    public Optional<Finding> refusal(ServerAddress address, RemoteSession replication)
             throws SQLException {
         return refusal(logins.asRewind(address), replication);
     }
 
-    private @Nullable String refusal(Sql.Target asRewind, RemoteSession replication)
+    private Optional<Finding> refusal(Sql.Target asRewind, RemoteSession replication)
             throws SQLException {
         return isInRecovery(asRewind, replication)
-                ? "the source " + asRewind.address().urlForm() + " is in recovery"
-                : null;
+                ? Optional.of(
+                        AlarmCode.OTHER.finding(
+                                "the source " + asRewind.address().urlForm() + " is in recovery",
+                                ""))
+                : Optional.empty();
     }
 
     /// A replication connection accepts `SHOW` since PostgreSQL 10. If the result is ambiguous,

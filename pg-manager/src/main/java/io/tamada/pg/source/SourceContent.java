@@ -1,6 +1,8 @@
 package io.tamada.pg.source;
 
+import io.tamada.ha.model.Finding;
 import io.tamada.pg.format.DataDirectory;
+import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
@@ -8,6 +10,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -72,9 +75,8 @@ public record SourceContent(RemoteSession session) {
 
     /// Opens each file that is not empty, except for the tables. Opening a named pipe would block.
     ///
-    /// @return the server's error for a file or directory that it cannot read; null if there is
-    ///   none
-    public @Nullable String unreadable() throws SQLException {
+    /// @return the obstacle to a rewind if the server cannot read a file or directory
+    public Optional<Finding> unreadable() throws SQLException {
         // A missing privilege has the same SQLSTATE, and proves nothing about the files.
         session.rows(
                 "SELECT pg_read_binary_file('PG_VERSION', 0, 0, true), pg_stat_file('PG_VERSION', true), pg_ls_dir('pg_tblspc', true, false)");
@@ -83,10 +85,14 @@ public record SourceContent(RemoteSession session) {
         session.rows("SELECT set_config(name, 'off', false) FROM pg_settings WHERE name = 'jit'");
         try {
             session.rows(OPEN_FILES);
-            return null;
+            return Optional.empty();
         } catch (SQLException e) {
             if (ACCESS_DENIED.equals(e.getSQLState())) {
-                return Sql.problem(e);
+                return Optional.of(
+                        ServerAlarms.REWIND_FAILED.finding(
+                                "the source cannot read all of its data directory (%s): remove that file there, or change its owner"
+                                        .formatted(Sql.problem(e)),
+                                ""));
             }
             throw e;
         }

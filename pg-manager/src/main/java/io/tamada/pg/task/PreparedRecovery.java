@@ -128,7 +128,7 @@ final class PreparedRecovery {
             SourceHistory.Identity theirs = SourceHistory.Identity.of(session);
             return theirs.systemId().equals(own.control().systemId().value())
                     && theirs.timeline().value() > own.control().latestTimeline().value()
-                    && (!asPrimary || sources.refusal(address, session) == null);
+                    && (!asPrimary || sources.refusal(address, session).isEmpty());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.tamada.pg.task;
 
 import io.tamada.ha.dcs.HeldLease;
+import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
@@ -36,6 +37,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// Promotes a standby to primary on a new timeline, as `pg_ctl promote --wait` does. The policy
 /// orders the [PromotionCheckpoint] afterwards.
@@ -95,9 +97,9 @@ final class Promotion {
     TaskResult promote(PostgresTask.Promote task, TaskProgress progress, long fence)
             throws InterruptedException {
         // Step 1: run the script pre_promote, which may forbid the promotion.
-        String refusal = scripts.prePromote(progress);
-        if (refusal != null) {
-            return new TaskResult.Failed(refusal + ": not promoted", false);
+        Optional<Finding> refusal = scripts.prePromote(progress);
+        if (refusal.isPresent()) {
+            return new TaskResult.Failed(refusal.get().text() + ": not promoted", false);
         }
         try (PromotionWait archiveWait = archive.beginPromotion(closed)) {
             if (!isInRecovery()) {

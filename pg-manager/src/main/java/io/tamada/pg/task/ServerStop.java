@@ -46,6 +46,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +127,7 @@ final class ServerStop {
         if (options.lastWal() == StopOptions.LastWal.AGENT) {
             archive.handedOver();
         }
-        return postmaster.fault() == null && options.toAnotherSite()
+        return postmaster.fault().isEmpty() && options.toAnotherSite()
                 ? archiveShutdownCheckpoint(progress)
                 : result;
     }
@@ -136,8 +137,10 @@ final class ServerStop {
     TaskResult stopForMaintenance(StopOptions options, TaskProgress progress)
             throws InterruptedException {
         TaskResult result = stopAndWait(options, progress);
-        String fault = postmaster.fault();
-        return result.succeeded() && fault != null ? new TaskResult.Failed(fault, true) : result;
+        Optional<Finding> fault = postmaster.fault();
+        return result.succeeded() && fault.isPresent()
+                ? new TaskResult.Failed(fault.get().text(), true)
+                : result;
     }
 
     /// Succeeds only when all processes of the server have exited.

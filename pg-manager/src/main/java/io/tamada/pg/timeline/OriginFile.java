@@ -73,7 +73,7 @@ public final class OriginFile {
             return;
         }
         try {
-            if (data.hasData() && instance.postmaster().fault() == null) {
+            if (data.hasData() && instance.postmaster().fault().isEmpty()) {
                 DurableFiles.write(
                         SideFile.ORIGIN.of(data.root()),
                         (origin.authorized() ? AUTHORIZED : UNAUTHORIZED)

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -45,7 +46,7 @@ class StorageProbeTest {
                         new Background(TestServer.TIME),
                         new DataCreation(),
                         data,
-                        () -> null,
+                        Optional::empty,
                         changed);
         probe.start();
         return probe;
