@@ -69,8 +69,8 @@ class ServerEventsTest extends ServerFixture {
                 "on_role_change", () -> lines(log).contains("on_role_change replica test"));
     }
 
-    /// The rows of "Callback events" in docs/clients.md that the test above lacks. A standby leader
-    /// is in `SameAsPatroniTest`.
+    /// The rows of "Callback events" in docs/reference/callbacks.md that the test above lacks. A
+    /// standby leader is in `SameAsPatroniTest`.
     @Test
     void everyChangeOfAStandbyCallsItsCallbackOnce() {
         Path log = folder.resolve("callbacks");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The read-your-writes procedure of docs/replication.md.
+/// The read-your-writes procedure of docs/clients.md.
 @Tag("integration")
 @Tag("full")
 class ReadYourWritesTest {

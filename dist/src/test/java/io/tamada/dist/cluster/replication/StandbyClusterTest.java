@@ -144,7 +144,7 @@ class StandbyClusterTest {
 
     /// @param followed the place that the other one is told to follow, if any is
     private Procedure procedure(String heading, Cluster followed) throws IOException {
-        return new Procedure("replication.md", heading)
+        return new Procedure("standby-clusters.md", heading)
                 .where("10.0.0.1,10.0.0.2,10.0.0.3", hosts(east))
                 .where("10.1.0.1,10.1.0.2,10.1.0.3", hosts(west))
                 .where("5432", one(followed).postgresPort())

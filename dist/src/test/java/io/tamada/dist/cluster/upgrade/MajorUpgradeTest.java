@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the major upgrade of docs/upgrades.md and its rollback, with the page's own commands.
+/// Runs the major upgrade of docs/manual-upgrade.md and its rollback, with that page's commands.
 @Tag("integration")
 @Tag("full")
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
@@ -149,7 +149,7 @@ class MajorUpgradeTest {
     }
 
     private Procedure step(String heading) throws IOException {
-        return new Procedure("upgrades.md", heading)
+        return new Procedure("manual-upgrade.md", heading)
                 .where("/usr/lib/postgresql/15/bin", Programs.postgres())
                 .where("/usr/lib/postgresql/17/bin", newer)
                 .where("10.0.0.1", leader.host().address())
