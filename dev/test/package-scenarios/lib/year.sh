@@ -132,19 +132,19 @@ refuses_clear_text() { clear_text_fails || fail "a login in clear text works"; }
 
 install_pgbackrest() {
     run "$1" <<<'apt install pgbackrest'
-    block recovery 'Archive with pgBackRest' | sed "s|/var/lib/postgresql/tamada|$(setting .postgresql.data_dir)|" >"$work/host$1/etc/pgbackrest.conf"
+    block backups 'Archive with pgBackRest' | sed "s|/var/lib/postgresql/tamada|$(setting .postgresql.data_dir)|" >"$work/host$1/etc/pgbackrest.conf"
 }
 
-back_up() { block recovery 'Scheduled backups' | run "$1" postgres; }
+back_up() { block backups 'Scheduled backups' | run "$1" postgres; }
 
 add_backups() {
     each install_pgbackrest
-    block recovery 'Archive with pgBackRest' 2 | run "$(primary)" postgres
-    block recovery 'Archive with pgBackRest' 3 >"$work/host1/archive.yml"
+    block backups 'Archive with pgBackRest' 2 | run "$(primary)" postgres
+    block backups 'Archive with pgBackRest' 3 >"$work/host1/archive.yml"
     run 1 <<<'tamadactl edit-config --force --apply /archive.yml'
     eventually on 1 sh -c '[ "$(tamadactl list | grep -c "^|.*archive_mode")" = 3 ]'
     run 1 <<<'tamadactl restart demo --rolling --force'
-    block recovery 'Archive with pgBackRest' 4 | run "$(primary)" postgres
+    block backups 'Archive with pgBackRest' 4 | run "$(primary)" postgres
     each back_up
     run 1 postgres <<<'[ "$(pgbackrest info | grep -c "full backup:")" = 1 ]'
 }

@@ -89,7 +89,7 @@ final class ServerCheck implements Check {
                                     "",
                                     "WAL is not archived",
                                     "a mistake such as DROP TABLE is replicated to all standbys, and point-in-time recovery needs a WAL archive",
-                                    "set archive_mode and archive_command (see docs/recovery.md), unless pg_receivewal already saves the WAL"));
+                                    "set archive_mode and archive_command (see docs/backups.md), unless pg_receivewal already saves the WAL"));
                 }
             } catch (SQLException e) {
                 String server = "PostgreSQL at " + address.urlForm();

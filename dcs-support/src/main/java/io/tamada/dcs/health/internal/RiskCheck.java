@@ -58,7 +58,7 @@ final class RiskCheck implements ClusterCheck {
             found.add(
                     risk(
                                     "there is no WAL archive, so the data cannot be restored to a point in time",
-                                    "set up backups as docs/recovery.md describes")
+                                    "set up backups as docs/backups.md describes")
                             .as(Severity.NOTE));
         }
         facts.view()

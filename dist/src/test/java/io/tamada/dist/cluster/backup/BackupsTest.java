@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Follows `docs/recovery.md` with the real programs, and restores after changes of the leader.
+/// Follows `docs/backups.md` with the real programs, and restores after changes of the leader.
 @Tag("integration")
 @Tag("full")
 class BackupsTest {
 
-    private static final String PAGE = "recovery.md";
+    private static final String PAGE = "backups.md";
     private static final String TOOLS = "reference/backups.md";
     private static final String ARCHIVE = "Archive with pgBackRest";
     private static final String STREAM = "Stream to Barman";
@@ -49,7 +49,11 @@ class BackupsTest {
     }
 
     private Procedure pgBackRest(String heading, Member host) throws IOException {
-        return section(heading)
+        return pgBackRest(PAGE, heading, host);
+    }
+
+    private Procedure pgBackRest(String page, String heading, Member host) throws IOException {
+        return section(page, heading)
                 .where(
                         "pgbackrest --stanza",
                         "%s --config=%s/pgbackrest.conf --stanza"
@@ -147,7 +151,7 @@ class BackupsTest {
         Member first = earlier.members().getFirst();
         install(first);
         first.edit(
-                pgBackRest("Restore the whole cluster", first)
+                pgBackRest("recovery.md", "Restore the whole cluster", first)
                         .where("2026-01-31 12:00:00+00", target)
                         .where("DYNAMIC_CONFIGURATION", "{}")
                         .settings(first));
