@@ -179,7 +179,7 @@ final class ServerCheck implements Check {
                                     + user
                                     + " PASSWORD ...)";
                     case "28000", "08004" ->
-                            "add an entry to pg_hba.conf (postgresql.pg_hba in the configuration), or grant LOGIN to the role";
+                            "add an entry to pg_hba.conf (postgresql.pg_hba in the configuration), grant LOGIN to the role, or correct its password, which PGPASSWORD can also set";
                     case "53300" -> "increase max_connections or max_wal_senders on that server";
                     default -> "check that the server is running and reachable from this host";
                 });
