@@ -1,8 +1,11 @@
 package io.tamada.ha.runtime;
 
+import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Finding;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.questions.Waits;
 import java.time.Duration;
@@ -33,6 +36,9 @@ final class Urgency {
     /// When the embedded DCS was last waiting for its voters without an alarm.
     private @Nullable Long dcsStarted;
 
+    /// When a cluster without a synchronous standby was last seen cloning a member.
+    private @Nullable Long firstStandbyCloned;
+
     /// Returns the findings of one HA cycle, each with the severity that it has now.
     ///
     /// @param wait the finding among them that only says that the member waits for long
@@ -54,11 +60,32 @@ final class Urgency {
                 || hasNote(judged, AlarmCode.DCS_NO_MAJORITY)) {
             dcsStarted = now;
         }
-        // An election can begin only when the DCS works.
-        boolean excused = dcsStarted != null && now - dcsStarted < Waits.alarmAfter(seen).toNanos();
+        if (isCloningFirstStandby(seen.viewOrEmpty())) {
+            firstStandbyCloned = now;
+        }
+        // An election can begin only when the DCS works, and a commit in strict mode can end only
+        // when a standby streams.
         return judged.stream()
-                .map(problem -> excused && problem.equals(wait) ? note(problem) : problem)
+                .map(problem ->
+                        (problem.equals(wait) && isRecent(dcsStarted, seen))
+                                        || (problem.code().equals(AlarmCode.COMMITS_WAITING)
+                                                && isRecent(firstStandbyCloned, seen))
+                                ? note(problem)
+                                : problem)
                 .toList();
+    }
+
+    private static boolean isRecent(@Nullable Long time, Observation seen) {
+        return time != null && seen.now() - time < Waits.alarmAfter(seen).toNanos();
+    }
+
+    private static boolean isCloningFirstStandby(ClusterView view) {
+        return view.sync().value().standbys().isEmpty()
+                && view.members().values().stream()
+                        .anyMatch(member ->
+                                member.state().equals(PostgresState.CREATING_REPLICA.text())
+                                        && member.alarms().stream()
+                                                .noneMatch(Alarm::disablesMember));
     }
 
     private void count(List<Finding> all, long now) {

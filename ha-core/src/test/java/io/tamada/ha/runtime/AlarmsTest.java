@@ -13,6 +13,8 @@ import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.model.internal.MemberExtras;
 import io.tamada.ha.policy.Decision;
@@ -116,6 +118,23 @@ class AlarmsTest {
         assertThat(severities(31)).isEmpty();
         assertThat(severities(62, NO_MAJORITY)).containsExactly(Severity.NOTE);
         assertThat(severities(91, NO_MAJORITY)).containsExactly(Severity.NOTE);
+    }
+
+    @Test
+    void a_commit_that_waits_for_the_clone_of_the_first_standby_is_a_note() {
+        Finding waiting = AlarmCode.COMMITS_WAITING.finding("a commit waits", "check the standbys");
+        MemberStatus cloning =
+                MemberStatus.builder(MemberName.of("other"))
+                        .state(PostgresState.CREATING_REPLICA)
+                        .build();
+        store = new StoreAnswer.Seen(ClusterView.builder().member(cloning).build());
+        assertThat(severities(0, waiting)).containsExactly(Severity.NOTE);
+
+        store = new StoreAnswer.Seen(ClusterView.EMPTY);
+        assertThat(severities(10, waiting)).containsExactly(Severity.NOTE);
+        assertThat(severities(30, waiting))
+                .contains(Severity.CRITICAL)
+                .doesNotContain(Severity.NOTE);
     }
 
     @Test
