@@ -610,7 +610,7 @@ class ConsoleTest {
             page.awaitMessage(leader.name() + " was removed");
             // It is still a voter of the embedded DCS.
             page.awaitSummary("warn", "2 of 2 members healthy");
-            assertThat(page.text("#notices")).contains("remove-store-server");
+            page.awaitText("#notices", "remove-store-server");
         } finally {
             Freezer.thaw(agent);
         }
