@@ -109,6 +109,7 @@ record Options(
               3  doctor found only warnings
               4  internal error; the agent can be restarted
               5  clean shutdown, but the last log lines could not be written
+              6  clean shutdown, but some WAL is not archived yet
             """;
 
     private static final Map<String, Task> TASKS =
