@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Implements `--generate-sample-config` and `--generate-config`.
@@ -79,6 +81,11 @@ record GenerateTask(
                     file,
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rw-------")));
+        } else if (Files.isRegularFile(file)) {
+            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
+            if (permissions.remove(PosixFilePermission.OTHERS_READ)) {
+                Files.setPosixFilePermissions(file, permissions);
+            }
         }
         Files.writeString(file, text);
     }

@@ -135,6 +135,17 @@ class AgentMainTest {
     }
 
     @Test
+    void aGeneratedFileThatReplacesAnotherIsNotReadableByEveryone() throws IOException {
+        Path file = Files.createFile(directory.resolve("existing.yml"));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+
+        assertThat(run("--generate-sample-config", file.toString())).as(errors()).isZero();
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-r-----");
+    }
+
+    @Test
     void aFilledInTemplatePassesValidation() throws IOException {
         Path file = directory.resolve("new/folder/node.yml");
         Map<String, String> variables =
