@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Parses and formats timestamps and durations.
 public final class TimeText {
 
-    private static final Pattern AGE = Pattern.compile("(\\d+)\\s*(s|min|m|h|d)?");
+    private static final Pattern AGE = Pattern.compile("(\\d{1,9})\\s*(s|min|m|h|d)?");
 
     private TimeText() {}
 

@@ -7,6 +7,8 @@ import io.tamada.dcs.libpq.DriverSecurity;
 import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.dcs.zone.ZoneAliases;
 import io.tamada.ha.port.PlatformThreads;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -96,7 +98,8 @@ public record SqlClient(
     }
 
     private String url(ServerAddress address) {
-        return "jdbc:postgresql://" + address + "/" + (database == null ? "" : database);
+        String path = database == null ? "" : URLEncoder.encode(database, StandardCharsets.UTF_8);
+        return "jdbc:postgresql://" + address + "/" + path;
     }
 
     private Properties properties() {

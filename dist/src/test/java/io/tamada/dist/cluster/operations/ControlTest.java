@@ -142,6 +142,23 @@ class ControlTest {
                         "-c",
                         "SET work_mem = '5MB'; SELECT pg_is_in_recovery() AS standby");
         assertThat(ran.out()).endsWith("standby\nTrue\n");
+
+        cluster.awaitPrimary().query("CREATE DATABASE \"net+tax?\"");
+        ran =
+                answering(
+                        Account.APPLICATION.password() + "\n",
+                        "query",
+                        "demo",
+                        "-r",
+                        "primary",
+                        "-U",
+                        Account.APPLICATION.user(),
+                        "--password",
+                        "-d",
+                        "net+tax?",
+                        "-c",
+                        "SELECT current_database()");
+        assertThat(ran.out()).endsWith("net+tax?\n");
     }
 
     @Test
