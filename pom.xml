@@ -37,6 +37,7 @@
   <modules>
     <module>bom</module>
     <module>ha-core</module>
+    <module>io</module>
     <module>dcs-support</module>
     <module>configuration</module>
     <module>testing/testkit</module>
@@ -550,6 +551,7 @@
               <include>io/tamada/ctl/CtlMain.java</include>
               <include>io/tamada/citus/package-info.java</include>
               <include>io/tamada/configuration/package-info.java</include>
+              <include>io/tamada/io/*/package-info.java</include>
               <include>io/tamada/simulator/SimulatorMain.java</include>
             </sourceFileIncludes>
           </configuration>

@@ -12,7 +12,7 @@
   <artifactId>tamada-dcs-support</artifactId>
 
   <name>Tamada DCS support</name>
-  <description>Code shared by the DCS backends: Patroni's key layout and JSON formats, the DCS interface on top of key-value operations, and HTTP and TLS clients</description>
+  <description>Code shared by the DCS backends: Patroni's key layout and JSON formats, the DCS interface on top of key-value operations, and an HTTP client</description>
 
   <properties>
     <module.name>io.tamada.dcs</module.name>
@@ -24,19 +24,12 @@
       <artifactId>tamada-ha-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-io</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-    </dependency>
-    <!-- Only for the modules that log in to PostgreSQL, which bring the driver. -->
-    <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.checkerframework</groupId>
-      <artifactId>checker-qual</artifactId>
-      <scope>provided</scope>
     </dependency>
   </dependencies>
 </project>

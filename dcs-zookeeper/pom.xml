@@ -21,6 +21,10 @@
   <dependencies>
     <dependency>
       <groupId>io.tamada</groupId>
+      <artifactId>tamada-io</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tamada</groupId>
       <artifactId>tamada-dcs-support</artifactId>
     </dependency>
     <dependency>
@@ -81,6 +85,7 @@
             <!-- The programs' self-contained jars have these. -->
             <excludes>
               <exclude>io.tamada:tamada-ha-core</exclude>
+              <exclude>io.tamada:tamada-io</exclude>
               <exclude>io.tamada:tamada-dcs-support</exclude>
               <exclude>io.tamada:tamada-configuration</exclude>
             </excludes>

@@ -5,6 +5,7 @@ module io.tamada.client {
     requires transitive java.sql;
     requires io.tamada.configuration;
     requires io.tamada.jdbc;
+    requires io.tamada.io;
     requires java.net.http;
     requires static org.jspecify;
 

@@ -6,11 +6,8 @@
 open module io.tamada.dcs {
     requires static org.jspecify;
     requires transitive io.tamada.ha;
+    requires io.tamada.io;
     requires com.google.gson;
-    // Only for the modules that log in to PostgreSQL.
-    requires static java.sql;
-    requires static org.postgresql.jdbc;
-    requires static org.checkerframework.checker.qual;
     requires transitive java.net.http;
 
     exports io.tamada.dcs;
@@ -48,35 +45,13 @@ open module io.tamada.dcs {
     exports io.tamada.dcs.journal to
             io.tamada.client,
             io.tamada.rest;
-    exports io.tamada.dcs.tls to
-            io.tamada.client,
-            io.tamada.dcs.consul,
-            io.tamada.dcs.etcd,
-            io.tamada.dcs.kubernetes,
-            io.tamada.dcs.raft,
-            io.tamada.dcs.zookeeper,
-            io.tamada.node,
-            io.tamada.pg,
-            io.tamada.rest,
-            io.tamada.testkit;
     exports io.tamada.dcs.call to
             io.tamada.dcs.consul,
             io.tamada.dcs.etcd,
             io.tamada.dcs.kubernetes;
-    exports io.tamada.dcs.identity to
-            io.tamada.dcs.raft,
-            io.tamada.node;
-    // The driver loads the socket factory by class name.
-    exports io.tamada.dcs.libpq to
-            io.tamada.ctl,
-            io.tamada.pg,
-            org.postgresql.jdbc;
     exports io.tamada.dcs.peer to
             io.tamada.client,
             io.tamada.node,
             io.tamada.pg,
             io.tamada.rest;
-    exports io.tamada.dcs.zone to
-            io.tamada.ctl,
-            io.tamada.pg;
 }

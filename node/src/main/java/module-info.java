@@ -8,6 +8,7 @@ module io.tamada.node {
     requires io.tamada.dcs;
     requires io.tamada.pg;
     requires io.tamada.rest;
+    requires io.tamada.io;
     requires java.sql;
     requires static org.jspecify;
 

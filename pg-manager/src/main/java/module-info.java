@@ -7,6 +7,7 @@ module io.tamada.pg {
     requires transitive java.sql;
     requires static org.jspecify;
     requires io.tamada.dcs;
+    requires io.tamada.io;
     requires org.postgresql.jdbc;
     // The compiler needs the annotations that the driver's classes use.
     requires static org.checkerframework.checker.qual;

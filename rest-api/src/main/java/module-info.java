@@ -5,6 +5,7 @@
 @SuppressWarnings("module")
 open module io.tamada.rest {
     requires io.tamada.dcs;
+    requires io.tamada.io;
     requires java.net.http;
     requires transitive io.tamada.ha;
     requires static org.jspecify;

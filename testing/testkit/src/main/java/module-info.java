@@ -5,6 +5,7 @@ module io.tamada.testkit {
     requires static org.jspecify;
     requires transitive io.tamada.dcs;
     requires transitive io.tamada.ha;
+    requires io.tamada.io;
     requires transitive org.assertj.core;
     requires transitive org.junit.jupiter.api;
     requires java.net.http;

@@ -1,10 +1,10 @@
 package io.tamada.dcs;
 
-import io.tamada.dcs.tls.TlsFailures;
-import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
+import io.tamada.io.tls.TlsFailures;
+import io.tamada.io.tls.TlsManagers;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpClient;

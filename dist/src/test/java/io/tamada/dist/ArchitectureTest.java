@@ -57,36 +57,31 @@ class ArchitectureTest {
     private static final Map<String, Set<String>> MODULES =
             Map.ofEntries(
                     Map.entry("ha-core", Set.of()),
-                    Map.entry("dcs-support", Set.of("ha-core")),
+                    Map.entry("io", Set.of("ha-core")),
+                    Map.entry("dcs-support", Set.of("ha-core", "io")),
                     Map.entry("configuration", Set.of("ha-core")),
-                    Map.entry("dcs-raft", Set.of("ha-core", "dcs-support", "configuration")),
-                    Map.entry("dcs-etcd", Set.of("ha-core", "dcs-support")),
-                    Map.entry("dcs-zookeeper", Set.of("ha-core", "dcs-support")),
-                    Map.entry("dcs-consul", Set.of("ha-core", "dcs-support")),
-                    Map.entry("dcs-kubernetes", Set.of("ha-core", "dcs-support")),
-                    Map.entry("testkit", Set.of("ha-core", "dcs-support")),
-                    Map.entry("pg-manager", Set.of("ha-core", "dcs-support")),
-                    Map.entry("rest-api", Set.of("ha-core", "dcs-support")),
+                    Map.entry("dcs-raft", Set.of("ha-core", "io", "dcs-support", "configuration")),
+                    Map.entry("dcs-etcd", Set.of("ha-core", "io", "dcs-support")),
+                    Map.entry("dcs-zookeeper", Set.of("ha-core", "io", "dcs-support")),
+                    Map.entry("dcs-consul", Set.of("ha-core", "io", "dcs-support")),
+                    Map.entry("dcs-kubernetes", Set.of("ha-core", "io", "dcs-support")),
+                    Map.entry("testkit", Set.of("ha-core", "io", "dcs-support")),
+                    Map.entry("pg-manager", Set.of("ha-core", "io", "dcs-support")),
+                    Map.entry("rest-api", Set.of("ha-core", "io", "dcs-support")),
                     Map.entry("citus", Set.of("ha-core")),
                     Map.entry(
                             "node",
-                            Set.of(
-                                    "ha-core",
-                                    "dcs-support",
-                                    "configuration",
-                                    "pg-manager",
-                                    "rest-api",
-                                    "citus")),
+                            Set.of("ha-core", "io", "dcs-support", "configuration", "pg-manager", "rest-api", "citus")),
                     Map.entry("jdbc", Set.of()),
-                    Map.entry("client", Set.of("ha-core", "dcs-support", "configuration", "jdbc")),
+                    Map.entry("client", Set.of("ha-core", "io", "dcs-support", "configuration", "jdbc")),
                     Map.entry(
                             "agent-cli",
                             Set.of("ha-core", "dcs-support", "configuration", "rest-api", "node")),
                     Map.entry(
-                            "ctl-cli", Set.of("ha-core", "dcs-support", "configuration", "client")),
+                            "ctl-cli", Set.of("ha-core", "io", "dcs-support", "configuration", "client")),
                     Map.entry(
                             "benchmarks", Set.of("ha-core", "dcs-support", "rest-api", "testkit")),
-                    Map.entry("harness", Set.of("ha-core", "dcs-support", "testkit", "pg-manager")),
+                    Map.entry("harness", Set.of("ha-core", "io", "dcs-support", "testkit", "pg-manager")),
                     Map.entry(
                             "simulator",
                             Set.of("ha-core", "dcs-support", "testkit", "pg-manager", "rest-api")),
@@ -237,7 +232,7 @@ class ArchitectureTest {
     private static final String PLUMBING_OF_TAMADACTL =
             "io\\.tamada\\.(configuration\\.(launch\\.\\w+|ConfigurationReader|GivenSettings|Findings|Diagnostic"
                     + "|PlacedDocument|Yaml(Reader|Writer)|PythonText)"
-                    + "|dcs\\.(libpq|zone)\\.\\w+|ha\\.limits\\.(Input|Sizes)|ha\\.storage\\.DurableFiles)";
+                    + "|io\\.libpq\\.\\w+|ha\\.limits\\.(Input|Sizes)|ha\\.storage\\.DurableFiles)";
 
     private static final String DELETE_FILE = "(Files?|SecureDirectoryStream)\\.delete.*";
     private static final String DELETE_TREE = "FileTrees\\.delete.*";
@@ -470,11 +465,11 @@ class ArchitectureTest {
     void theIdentityInACertificateIsIndependentOfTls() {
         noClasses()
                 .that()
-                .resideInAPackage("io.tamada.dcs.identity")
+                .resideInAPackage("io.tamada.io.host")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.tamada.dcs.tls")
-                .check(code("dcs-support"));
+                .resideInAPackage("io.tamada.io.tls")
+                .check(code("io"));
     }
 
     /// Values, and the pure plans that the simulator runs, may be used as well.

@@ -3,11 +3,11 @@ package io.tamada.dist;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.tls.PemFiles;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.harness.Shell;
 import io.tamada.harness.YamlText;
+import io.tamada.io.tls.PemFiles;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.tamada.node;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.internal.UrlHost;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.DcsKey;
@@ -25,6 +24,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.time.Deadline;
+import io.tamada.io.host.UrlHost;
 import io.tamada.rest.HostPort;
 import io.tamada.rest.MemberRelay;
 import io.tamada.rest.RestSettings;

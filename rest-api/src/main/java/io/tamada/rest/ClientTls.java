@@ -1,8 +1,8 @@
 package io.tamada.rest;
 
-import io.tamada.dcs.tls.RenewingFiles;
-import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.io.tls.RenewingFiles;
+import io.tamada.io.tls.TlsManagers;
 import io.tamada.rest.http.ServerTls;
 import java.io.IOException;
 import java.nio.file.Path;

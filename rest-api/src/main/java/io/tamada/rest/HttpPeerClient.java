@@ -1,7 +1,6 @@
 package io.tamada.rest;
 
 import io.tamada.dcs.HttpLine;
-import io.tamada.dcs.internal.UrlHost;
 import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.dcs.peer.MemberLogin;
 import io.tamada.dcs.peer.MemberLogin.Unidentified;
@@ -17,6 +16,7 @@ import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.io.host.UrlHost;
 import io.tamada.rest.endpoint.ReadEndpoints;
 import io.tamada.rest.format.PeerDocuments;
 import io.tamada.rest.internal.ProductVersion;

@@ -4,13 +4,13 @@ import static io.tamada.rest.Statuses.PG0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.dcs.tls.PemFiles;
-import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
+import io.tamada.io.tls.PemFiles;
+import io.tamada.io.tls.TlsManagers;
 import io.tamada.rest.PeerSettings.Verification;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.ManualTime;

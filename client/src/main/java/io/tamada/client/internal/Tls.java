@@ -1,8 +1,8 @@
 package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
-import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.io.tls.TlsManagers;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.FileSystemException;

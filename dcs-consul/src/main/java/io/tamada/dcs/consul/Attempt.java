@@ -2,8 +2,8 @@ package io.tamada.dcs.consul;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.internal.JsonExcerpt;
-import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.io.tls.TlsFailures;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;

@@ -1,9 +1,9 @@
 package io.tamada.dcs.consul;
 
 import io.tamada.dcs.internal.StoreSection;
-import io.tamada.dcs.internal.UrlHost;
-import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.io.host.UrlHost;
+import io.tamada.io.tls.PemTls;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.tamada.dcs.consul;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.internal.UrlHost;
+import io.tamada.io.host.UrlHost;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.tamada.dcs.etcd;
 
-import io.tamada.dcs.internal.UrlHost;
+import io.tamada.io.host.UrlHost;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,13 +1,13 @@
 package io.tamada.dcs.etcd;
 
 import io.tamada.dcs.internal.StoreSection;
-import io.tamada.dcs.tls.NameCheck;
-import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreSetting.Kind;
 import io.tamada.ha.dcs.StoreUrl;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.io.tls.NameCheck;
+import io.tamada.io.tls.PemTls;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.tamada.dcs.etcd;
 
 import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.internal.ServerVersion;
-import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.time.Deadline;
+import io.tamada.io.tls.PemTls;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpRequest;

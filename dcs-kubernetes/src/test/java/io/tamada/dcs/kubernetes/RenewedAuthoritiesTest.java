@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
+import io.tamada.io.tls.PemTls;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;

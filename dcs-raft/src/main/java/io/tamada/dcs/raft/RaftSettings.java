@@ -1,15 +1,15 @@
 package io.tamada.dcs.raft;
 
-import io.tamada.dcs.identity.HostNames;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupSecret;
 import io.tamada.dcs.raft.wire.Protection;
-import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreSetting.Kind;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.model.internal.Values;
+import io.tamada.io.host.HostNames;
+import io.tamada.io.tls.PemTls;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.tamada.dcs.raft;
 
-import io.tamada.dcs.identity.CertificateScope.Purpose;
-import io.tamada.dcs.identity.HostNames;
 import io.tamada.dcs.raft.wire.Address;
-import io.tamada.dcs.tls.PemFiles;
-import io.tamada.dcs.tls.PemTls;
+import io.tamada.io.host.CertificateScope.Purpose;
+import io.tamada.io.host.HostNames;
+import io.tamada.io.tls.PemFiles;
+import io.tamada.io.tls.PemTls;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package io.tamada.dcs.internal;
 
-import io.tamada.dcs.tls.PemTls;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Values;
+import io.tamada.io.tls.PemTls;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.tamada.dcs.zookeeper;
 
 import io.tamada.dcs.internal.StoreSection;
-import io.tamada.dcs.internal.UrlHost;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreSetting.Kind;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Values;
+import io.tamada.io.host.UrlHost;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;

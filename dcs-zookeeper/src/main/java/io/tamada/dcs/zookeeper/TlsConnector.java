@@ -5,7 +5,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
-import io.tamada.dcs.tls.TlsFailures;
+import io.tamada.io.tls.TlsFailures;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package io.tamada.dcs.zookeeper;
 
 import io.tamada.dcs.internal.StoreSection;
-import io.tamada.dcs.tls.PemTls;
-import io.tamada.dcs.tls.RenewingFiles;
-import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.io.tls.PemTls;
+import io.tamada.io.tls.RenewingFiles;
+import io.tamada.io.tls.TlsManagers;
 import java.io.IOException;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;

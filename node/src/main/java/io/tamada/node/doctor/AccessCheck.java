@@ -1,9 +1,9 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.HostPort;
-import io.tamada.dcs.identity.HostNames;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberRole;
+import io.tamada.io.host.HostNames;
 import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.internal.PostgresText;

@@ -1,11 +1,11 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.dcs.tls.CertificateExpiry;
-import io.tamada.dcs.tls.PemFiles;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Values;
+import io.tamada.io.tls.CertificateExpiry;
+import io.tamada.io.tls.PemFiles;
 import io.tamada.node.internal.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,12 +2,12 @@ package io.tamada.node.doctor;
 
 import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.dcs.identity.CertificateScope;
-import io.tamada.dcs.identity.CertificateScope.Purpose;
-import io.tamada.dcs.tls.PemFiles;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
+import io.tamada.io.host.CertificateScope;
+import io.tamada.io.host.CertificateScope.Purpose;
+import io.tamada.io.tls.PemFiles;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.tamada.node.doctor;
 
 import io.tamada.configuration.HostPort;
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.dcs.identity.HostNames;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.Finding;
+import io.tamada.io.host.HostNames;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.tamada.node.doctor;
 
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.dcs.identity.HostNames;
-import io.tamada.dcs.tls.PemFiles;
-import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.Finding;
+import io.tamada.io.host.HostNames;
+import io.tamada.io.tls.PemFiles;
+import io.tamada.io.tls.TlsManagers;
 import io.tamada.rest.PeerSettings;
 import io.tamada.rest.RestSettings;
 import java.io.IOException;

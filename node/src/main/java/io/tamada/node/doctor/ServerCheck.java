@@ -1,10 +1,10 @@
 package io.tamada.node.doctor;
 
-import io.tamada.dcs.identity.HostNames;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.io.host.HostNames;
 import io.tamada.pg.health.ServerChecks;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.LoginRehearsal;

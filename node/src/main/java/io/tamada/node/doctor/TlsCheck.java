@@ -1,8 +1,8 @@
 package io.tamada.node.doctor;
 
-import io.tamada.dcs.tls.PemFiles;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.io.tls.PemFiles;
 import io.tamada.node.internal.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.tamada.node.generate;
 
-import io.tamada.dcs.identity.HostNames;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.internal.SlotNames;
+import io.tamada.io.host.HostNames;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;

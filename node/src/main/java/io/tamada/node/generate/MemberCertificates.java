@@ -1,9 +1,9 @@
 package io.tamada.node.generate;
 
-import io.tamada.dcs.identity.HostNames;
-import io.tamada.dcs.tls.PemFiles;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.io.host.HostNames;
+import io.tamada.io.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

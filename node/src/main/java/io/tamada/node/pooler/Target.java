@@ -1,7 +1,7 @@
 package io.tamada.node.pooler;
 
-import io.tamada.dcs.internal.UrlHost;
 import io.tamada.ha.model.MemberName;
+import io.tamada.io.host.UrlHost;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 

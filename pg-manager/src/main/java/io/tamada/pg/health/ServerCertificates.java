@@ -1,10 +1,10 @@
 package io.tamada.pg.health;
 
-import io.tamada.dcs.libpq.LibpqEnvironment;
-import io.tamada.dcs.tls.CertificateExpiry;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
+import io.tamada.io.libpq.LibpqEnvironment;
+import io.tamada.io.tls.CertificateExpiry;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.KeptSession;

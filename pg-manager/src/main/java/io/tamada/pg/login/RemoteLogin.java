@@ -1,6 +1,6 @@
 package io.tamada.pg.login;
 
-import io.tamada.dcs.libpq.LibpqEnvironment;
+import io.tamada.io.libpq.LibpqEnvironment;
 import io.tamada.pg.sql.DriverSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.Sql;

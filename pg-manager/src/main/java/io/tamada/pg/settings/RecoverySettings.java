@@ -1,12 +1,12 @@
 package io.tamada.pg.settings;
 
-import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.model.internal.Values;
+import io.tamada.io.libpq.LibpqEnvironment;
 import io.tamada.pg.sql.ConnInfo;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Pgpass;

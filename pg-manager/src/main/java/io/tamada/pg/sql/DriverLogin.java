@@ -1,8 +1,8 @@
 package io.tamada.pg.sql;
 
-import io.tamada.dcs.libpq.DriverSecurity;
-import io.tamada.dcs.libpq.LibpqEnvironment;
-import io.tamada.dcs.zone.ZoneAliases;
+import io.tamada.io.libpq.DriverSecurity;
+import io.tamada.io.libpq.LibpqEnvironment;
+import io.tamada.io.libpq.ZoneAliases;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Properties;

@@ -1,7 +1,7 @@
 package io.tamada.pg.sql;
 
-import io.tamada.dcs.libpq.LibpqEnvironment;
 import io.tamada.ha.limits.Input;
+import io.tamada.io.libpq.LibpqEnvironment;
 import io.tamada.pg.internal.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;

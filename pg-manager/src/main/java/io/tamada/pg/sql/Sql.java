@@ -1,7 +1,7 @@
 package io.tamada.pg.sql;
 
-import io.tamada.dcs.tls.TlsFailures;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.io.tls.TlsFailures;
 import io.tamada.pg.internal.Credentials;
 import java.io.EOFException;
 import java.io.IOException;

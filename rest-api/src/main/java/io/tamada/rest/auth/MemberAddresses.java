@@ -1,8 +1,8 @@
 package io.tamada.rest.auth;
 
-import io.tamada.dcs.internal.UrlHost;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.io.host.UrlHost;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.List;

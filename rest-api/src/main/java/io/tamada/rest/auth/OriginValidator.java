@@ -1,6 +1,6 @@
 package io.tamada.rest.auth;
 
-import io.tamada.dcs.internal.UrlHost;
+import io.tamada.io.host.UrlHost;
 import io.tamada.rest.RestSettings;
 import io.tamada.rest.http.Page;
 import io.tamada.rest.http.Response;

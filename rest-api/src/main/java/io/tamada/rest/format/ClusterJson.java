@@ -1,6 +1,5 @@
 package io.tamada.rest.format;
 
-import io.tamada.dcs.internal.UrlHost;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
@@ -8,6 +7,7 @@ import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.io.host.UrlHost;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;

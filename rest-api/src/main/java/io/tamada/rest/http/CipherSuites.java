@@ -1,6 +1,6 @@
 package io.tamada.rest.http;
 
-import io.tamada.dcs.tls.TlsManagers;
+import io.tamada.io.tls.TlsManagers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

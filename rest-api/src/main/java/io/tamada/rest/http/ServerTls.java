@@ -1,10 +1,10 @@
 package io.tamada.rest.http;
 
-import io.tamada.dcs.tls.CertificateExpiry;
-import io.tamada.dcs.tls.PemFiles;
-import io.tamada.dcs.tls.RenewingFiles;
-import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.io.tls.CertificateExpiry;
+import io.tamada.io.tls.PemFiles;
+import io.tamada.io.tls.RenewingFiles;
+import io.tamada.io.tls.TlsManagers;
 import io.tamada.rest.RestSettings;
 import java.io.IOException;
 import java.nio.file.Path;

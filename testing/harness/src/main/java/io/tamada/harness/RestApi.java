@@ -1,7 +1,7 @@
 package io.tamada.harness;
 
 import io.tamada.dcs.Json;
-import io.tamada.dcs.tls.PemTls;
+import io.tamada.io.tls.PemTls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -2,10 +2,10 @@ package io.tamada.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.tls.PemFiles;
-import io.tamada.dcs.tls.RevocationLists;
-import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.ha.limits.Input;
+import io.tamada.io.tls.PemFiles;
+import io.tamada.io.tls.RevocationLists;
+import io.tamada.io.tls.TlsManagers;
 import io.tamada.testkit.internal.AtLimit;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.tamada.dcs.tls.PemFiles;
-import io.tamada.dcs.tls.TlsManagers;
+import io.tamada.io.tls.PemFiles;
+import io.tamada.io.tls.TlsManagers;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.tamada.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.dcs.tls.PemFiles;
-import io.tamada.dcs.tls.TlsManagers;
+import io.tamada.io.tls.PemFiles;
+import io.tamada.io.tls.TlsManagers;
 import io.tamada.testkit.internal.Mutations;
 import java.io.IOException;
 import java.io.RandomAccessFile;

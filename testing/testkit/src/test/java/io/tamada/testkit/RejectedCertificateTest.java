@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.tamada.dcs.tls.PemTls;
-import io.tamada.dcs.tls.TlsFailures;
+import io.tamada.io.tls.PemTls;
+import io.tamada.io.tls.TlsFailures;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -3,7 +3,7 @@ package io.tamada.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.tamada.dcs.tls.RenewingFiles;
+import io.tamada.io.tls.RenewingFiles;
 import io.tamada.testkit.internal.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;

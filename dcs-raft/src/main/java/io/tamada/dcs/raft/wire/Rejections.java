@@ -1,6 +1,6 @@
 package io.tamada.dcs.raft.wire;
 
-import io.tamada.dcs.tls.TlsFailures;
+import io.tamada.io.tls.TlsFailures;
 import java.io.EOFException;
 import java.time.Duration;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.tamada.dcs.raft.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.tls.PemTls;
+import io.tamada.io.tls.PemTls;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.FreePorts;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.tamada.dist.cluster.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.tls.PemTls;
 import io.tamada.dist.cluster.fixture.AgentLogs;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.dist.cluster.fixture.Procedure;
@@ -10,6 +9,7 @@ import io.tamada.harness.Account;
 import io.tamada.harness.Cluster;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
+import io.tamada.io.tls.PemTls;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.tamada.dist.cluster.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.tls.TlsManagers;
 import io.tamada.dist.cluster.fixture.Clusters;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.harness.Member;
+import io.tamada.io.tls.TlsManagers;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;

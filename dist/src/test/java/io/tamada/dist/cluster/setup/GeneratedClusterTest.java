@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.tamada.dcs.tls.PemTls;
 import io.tamada.dist.cluster.fixture.AgentLogs;
 import io.tamada.dist.cluster.fixture.Clusters;
+import io.tamada.io.tls.PemTls;
 import io.tamada.testkit.internal.Eventually;
 import java.net.URI;
 import java.net.http.HttpClient;

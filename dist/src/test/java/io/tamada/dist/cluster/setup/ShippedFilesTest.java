@@ -3,7 +3,6 @@ package io.tamada.dist.cluster.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.dcs.tls.PemTls;
 import io.tamada.dist.Programs;
 import io.tamada.dist.cluster.fixture.Backends;
 import io.tamada.dist.cluster.fixture.Clusters;
@@ -15,6 +14,7 @@ import io.tamada.harness.Dcs;
 import io.tamada.harness.Member;
 import io.tamada.harness.Shell;
 import io.tamada.harness.Sql;
+import io.tamada.io.tls.PemTls;
 import io.tamada.testkit.internal.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.tamada.pg.config.trial;
 
-import io.tamada.dcs.libpq.LibpqEnvironment;
+import io.tamada.io.libpq.LibpqEnvironment;
 import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.settings.ServerSettings;

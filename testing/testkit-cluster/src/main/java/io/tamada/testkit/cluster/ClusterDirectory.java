@@ -30,6 +30,7 @@ final class ClusterDirectory {
                     "io.tamada.testkit.internal.InMemoryStore",
                     "io.tamada.node.TamadaNode",
                     "io.tamada.ha.HaAgent",
+                    "io.tamada.io.tls.PemFiles",
                     "io.tamada.dcs.KeyValueDcs",
                     "io.tamada.configuration.LocalConfiguration",
                     "io.tamada.pg.PostgresManager",

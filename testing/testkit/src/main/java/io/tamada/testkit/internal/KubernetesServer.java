@@ -1,7 +1,7 @@
 package io.tamada.testkit.internal;
 
 import io.tamada.dcs.Json;
-import io.tamada.dcs.tls.PemTls;
+import io.tamada.io.tls.PemTls;
 import io.tamada.testkit.Certificates;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,0 @@
-/// TLS configuration from PEM files, for clients and servers.
-@NullMarked
-package io.tamada.dcs.tls;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// TLS configuration from PEM files, for clients and servers.
+@NullMarked
+package io.tamada.io.tls;
+
+import org.jspecify.annotations.NullMarked;
