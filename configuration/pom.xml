@@ -24,6 +24,10 @@
       <artifactId>tamada-ha-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.tamada</groupId>
+      <artifactId>tamada-io</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
     </dependency>

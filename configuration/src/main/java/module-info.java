@@ -5,6 +5,7 @@
 open module io.tamada.configuration {
     requires static org.jspecify;
     requires transitive io.tamada.ha;
+    requires io.tamada.io;
     requires java.logging;
     requires org.yaml.snakeyaml;
 

@@ -55,12 +55,6 @@ open module io.tamada.ha {
             io.tamada.dcs.kubernetes,
             io.tamada.node,
             io.tamada.pg;
-    exports io.tamada.ha.storage to
-            io.tamada.agent,
-            io.tamada.ctl,
-            io.tamada.dcs.raft,
-            io.tamada.node,
-            io.tamada.pg;
     exports io.tamada.ha.policy to
             io.tamada.agent,
             io.tamada.client,
@@ -92,8 +86,6 @@ open module io.tamada.ha {
             io.tamada.configuration,
             io.tamada.ctl,
             io.tamada.dcs,
-            io.tamada.dcs.kubernetes,
-            io.tamada.dcs.raft,
             io.tamada.io,
             io.tamada.node,
             io.tamada.pg,

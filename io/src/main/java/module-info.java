@@ -34,4 +34,14 @@ open module io.tamada.io {
             io.tamada.pg,
             io.tamada.rest,
             io.tamada.testkit;
+    exports io.tamada.io.file to
+            io.tamada.agent,
+            io.tamada.client,
+            io.tamada.configuration,
+            io.tamada.ctl,
+            io.tamada.dcs,
+            io.tamada.dcs.kubernetes,
+            io.tamada.dcs.raft,
+            io.tamada.node,
+            io.tamada.pg;
 }

@@ -4,11 +4,11 @@ import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.GivenSettings;
 import io.tamada.configuration.YamlWriter;
 import io.tamada.ha.dcs.DcsProviders;
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.SystemTime;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.node.generate.Host;
 import io.tamada.node.generate.MemberCertificates;
 import io.tamada.node.generate.MemberFiles;
@@ -120,7 +120,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                 """
                         .formatted(name);
         Map<String, String> files =
-                texts(MemberFiles.founding(sample, dcs, hosts), preface + Input.text(file));
+                texts(MemberFiles.founding(sample, dcs, hosts), preface + InputReader.text(file));
         if (tls) {
             files.putAll(new MemberCertificates(new SystemTime()).founding(hosts));
         }
@@ -144,7 +144,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                     .forEach(host -> host.requireOtherSlotThan(name));
         }
         Map<String, String> files =
-                texts(joining, Files.isRegularFile(file) ? Input.text(file) : "");
+                texts(joining, Files.isRegularFile(file) ? InputReader.text(file) : "");
         List<String> expected = TlsSettings.certificates(member, dcs);
         boolean tls = Objects.requireNonNullElse(request.tls(), !expected.isEmpty());
         if (tls) {

@@ -4,6 +4,7 @@ import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.model.internal.SettingValues;
+import io.tamada.io.file.InputReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -223,8 +224,8 @@ final class LocalSources {
         String source = file.toString();
         Place place = Place.of(source);
         try {
-            return YamlReader.mapping(source, Input.text(file), findings, limits);
-        } catch (Input.Refused e) {
+            return YamlReader.mapping(source, InputReader.text(file), findings, limits);
+        } catch (InputReader.Refused e) {
             findings.refuse(place, "", "the file is " + Errors.text(e));
         } catch (IOException e) {
             findings.refuse(place, "", "cannot read the file: " + reason(e));

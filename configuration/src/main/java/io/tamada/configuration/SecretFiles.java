@@ -1,9 +1,9 @@
 package io.tamada.configuration;
 
 import io.tamada.configuration.PlacedDocument.Spot;
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.io.file.InputReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ final class SecretFiles {
             Map<List<String>, Spot> spots = new HashMap<>(given.spots());
             spots.put(secret.path(), new Spot(given.keyOf(file.path()), Place.of(name.toString())));
             return new PlacedDocument(given.source(), document, spots);
-        } catch (Input.Refused e) {
+        } catch (InputReader.Refused e) {
             findings.refuse(place, file.name(), name + " is " + Errors.text(e));
         } catch (IOException e) {
             findings.refuse(
@@ -91,11 +91,11 @@ final class SecretFiles {
     private static Object value(Setting secret, Path file) throws IOException {
         // Opening a named pipe would block the reload.
         if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
-            throw new Input.Refused("not a regular file");
+            throw new InputReader.Refused("not a regular file");
         }
-        String text = Input.text(file).replaceFirst("\r?\n\\z", "");
+        String text = InputReader.text(file).replaceFirst("\r?\n\\z", "");
         if (text.isEmpty()) {
-            throw new Input.Refused("empty; write the secret into it, or remove the setting");
+            throw new InputReader.Refused("empty; write the secret into it, or remove the setting");
         }
         if (!(secret.type() instanceof ValueType.Mapping)) {
             return text;
@@ -104,7 +104,7 @@ final class SecretFiles {
         if (YamlReader.value(file.toString(), text, new Findings()) instanceof Map<?, ?> mapping) {
             return mapping;
         }
-        throw new Input.Refused("not a YAML mapping; expected lines of the form 'key: value'");
+        throw new InputReader.Refused("not a YAML mapping; expected lines of the form 'key: value'");
     }
 
     private static @Nullable Object at(PlacedDocument given, Setting setting) {

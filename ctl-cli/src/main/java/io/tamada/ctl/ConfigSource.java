@@ -3,8 +3,8 @@ package io.tamada.ctl;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.GivenSettings;
 import io.tamada.ha.dcs.DcsProviders;
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.io.file.InputReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,8 +83,8 @@ public record ConfigSource(Map<String, String> environment, Path home, DcsProvid
 
     public static String text(Path file) {
         try {
-            return Input.text(file);
-        } catch (Input.Refused e) {
+            return InputReader.text(file);
+        } catch (InputReader.Refused e) {
             throw new CtlError(file + ": " + CtlError.text(e));
         } catch (IOException e) {
             throw new CtlError(

@@ -2,7 +2,7 @@ package io.tamada.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ha.limits.Sizes;
+import io.tamada.io.file.Sizes;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -59,7 +59,7 @@ class ArchitectureTest {
                     Map.entry("ha-core", Set.of()),
                     Map.entry("io", Set.of("ha-core")),
                     Map.entry("dcs-support", Set.of("ha-core", "io")),
-                    Map.entry("configuration", Set.of("ha-core")),
+                    Map.entry("configuration", Set.of("ha-core", "io")),
                     Map.entry("dcs-raft", Set.of("ha-core", "io", "dcs-support", "configuration")),
                     Map.entry("dcs-etcd", Set.of("ha-core", "io", "dcs-support")),
                     Map.entry("dcs-zookeeper", Set.of("ha-core", "io", "dcs-support")),
@@ -76,7 +76,7 @@ class ArchitectureTest {
                     Map.entry("client", Set.of("ha-core", "io", "dcs-support", "configuration", "jdbc")),
                     Map.entry(
                             "agent-cli",
-                            Set.of("ha-core", "dcs-support", "configuration", "rest-api", "node")),
+                            Set.of("ha-core", "io", "dcs-support", "configuration", "rest-api", "node")),
                     Map.entry(
                             "ctl-cli", Set.of("ha-core", "io", "dcs-support", "configuration", "client")),
                     Map.entry(
@@ -113,7 +113,6 @@ class ArchitectureTest {
                     Map.entry("dcs", Set.of("model", "time")),
                     Map.entry("port", Set.of("model", "time", "dcs")),
                     Map.entry("reconcile", Set.of("model", "time")),
-                    Map.entry("storage", Set.of("model")),
                     Map.entry("limits", Set.of("model", "settings")),
                     Map.entry("health", Set.of("model")),
                     Map.entry("journal", Set.of("policy", "")),
@@ -232,7 +231,7 @@ class ArchitectureTest {
     private static final String PLUMBING_OF_TAMADACTL =
             "io\\.tamada\\.(configuration\\.(launch\\.\\w+|ConfigurationReader|GivenSettings|Findings|Diagnostic"
                     + "|PlacedDocument|Yaml(Reader|Writer)|PythonText)"
-                    + "|io\\.libpq\\.\\w+|ha\\.limits\\.(Input|Sizes)|ha\\.storage\\.DurableFiles)";
+                    + "|io\\.(file|libpq)\\.\\w+|ha\\.limits\\.Input)";
 
     private static final String DELETE_FILE = "(Files?|SecureDirectoryStream)\\.delete.*";
     private static final String DELETE_TREE = "FileTrees\\.delete.*";

@@ -4,12 +4,12 @@ import io.tamada.dcs.JsonException;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.Subscription;
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.port.PlatformThreads;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.ServerRecord;
 import io.tamada.pg.settings.DynamicCopy;
@@ -42,7 +42,7 @@ final class ConfigHistoryFile implements AutoCloseable {
     private ConfigHistory readHistory(ConfigDocument last) {
         try {
             return ConfigHistory.parse(
-                    Input.text(SideFile.CONFIGURATION_HISTORY.of(dataDir)), last);
+                    InputReader.text(SideFile.CONFIGURATION_HISTORY.of(dataDir)), last);
         } catch (IOException | JsonException e) {
             return ConfigHistory.EMPTY;
         }

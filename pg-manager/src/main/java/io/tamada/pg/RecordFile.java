@@ -3,7 +3,6 @@ package io.tamada.pg;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.peer.RecordDocument;
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
@@ -12,7 +11,8 @@ import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.model.internal.StoredRecords;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.internal.RecordStorage;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.format.BackupLabel;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
@@ -70,7 +70,7 @@ final class RecordFile implements RecordStorage {
     @Override
     public StoredRecords read() {
         try {
-            Map<String, @Nullable Object> all = Json.parseObject(Input.text(file));
+            Map<String, @Nullable Object> all = Json.parseObject(InputReader.text(file));
             boolean own = scope.equals(all.get("scope")) && name.value().equals(all.get("name"));
             return own && !unfinished && !BackupLabel.isRestoredByUser(new DataDirectory(dataDir))
                     ? parse(all)

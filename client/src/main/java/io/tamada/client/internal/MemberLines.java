@@ -2,7 +2,7 @@ package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
 import io.tamada.dcs.HttpLine;
-import io.tamada.ha.limits.Input;
+import io.tamada.io.file.InputReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -37,7 +37,7 @@ public final class MemberLines implements AutoCloseable {
         try {
             // A pipe can be read only once.
             return file != null && Files.isRegularFile(Path.of(file))
-                    ? Arrays.hashCode(Input.bytes(Path.of(file)))
+                    ? Arrays.hashCode(InputReader.bytes(Path.of(file)))
                     : 0;
         } catch (IOException | InvalidPathException _) {
             // The first use of the file reports this.

@@ -5,7 +5,7 @@ import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
 import io.tamada.ctl.output.YamlText;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,7 +1,7 @@
 package io.tamada.ctl.terminal;
 
 import io.tamada.ctl.CtlError;
-import io.tamada.ha.limits.Input;
+import io.tamada.io.file.InputReader;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,7 +44,7 @@ public final class TerminalConsole implements Console {
     @Override
     public @Nullable String readLine() {
         try {
-            return Input.line(in);
+            return InputReader.line(in);
         } catch (IOException e) {
             throw unreadable(e);
         }
@@ -63,7 +63,7 @@ public final class TerminalConsole implements Console {
     @Override
     public String readAll() {
         try {
-            return Input.text(in);
+            return InputReader.text(in);
         } catch (IOException e) {
             throw unreadable(e);
         }

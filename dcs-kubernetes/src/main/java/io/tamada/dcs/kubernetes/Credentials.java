@@ -9,8 +9,8 @@ import io.kubernetes.client.util.credentials.ClientCertificateAuthentication;
 import io.kubernetes.client.util.credentials.KubeconfigAuthentication;
 import io.kubernetes.client.util.credentials.RefreshAuthentication;
 import io.kubernetes.client.util.credentials.TokenFileAuthentication;
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.io.file.InputReader;
 import io.tamada.io.tls.PemTls;
 import java.io.IOException;
 import java.io.StringReader;
@@ -134,10 +134,10 @@ record Credentials(
 
     static KubeConfig parsed(Path file) throws IOException {
         try {
-            KubeConfig config = KubeConfig.loadKubeConfig(new StringReader(Input.text(file)));
+            KubeConfig config = KubeConfig.loadKubeConfig(new StringReader(InputReader.text(file)));
             config.setFile(file.toAbsolutePath().toFile());
             return config;
-        } catch (Input.Refused | RuntimeException e) {
+        } catch (InputReader.Refused | RuntimeException e) {
             throw new IllegalArgumentException(
                     "kubernetes: " + file + " is not a valid kubeconfig: " + Errors.text(e), e);
         }

@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.entity.LocalStorageOutter.LocalSnapshotPbMeta;
 import com.alipay.sofa.jraft.entity.LocalStorageOutter.StablePBMeta;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.tamada.dcs.raft.log.SegmentLog;
-import io.tamada.ha.limits.Input;
+import io.tamada.io.file.InputReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +77,7 @@ final class DataCheck {
     static Promises.Snapshot identify(Path snapshot) throws IOException {
         return new Promises.Snapshot(
                 SnapshotFile.index(snapshot),
-                Promises.checksum(Input.storedBytes(snapshot.resolve(SNAPSHOT_META))));
+                Promises.checksum(InputReader.storedBytes(snapshot.resolve(SNAPSHOT_META))));
     }
 
     private static Promises.Vote vote(Path file) throws IOException {
@@ -96,7 +96,7 @@ final class DataCheck {
     /// Reads a file of the library: the name of a type and a message, each after its length. The
     /// library's own reader allocates whatever a damaged length says.
     private static byte[] message(Path file, String type) throws IOException {
-        byte[] bytes = Input.storedBytes(file);
+        byte[] bytes = InputReader.storedBytes(file);
         byte[] name = type.getBytes(StandardCharsets.US_ASCII);
         int head = Integer.BYTES + name.length + Integer.BYTES;
         byte[] expected =

@@ -3,7 +3,7 @@ package io.tamada.dcs.raft;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupId;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-/// Limits that several modules enforce, and the text of sizes. Not part of the public API.
+/// Limits that several modules enforce. Not part of the public API.
 @NullMarked
 package io.tamada.ha.limits;
 

@@ -1,6 +1,6 @@
 package io.tamada.io.libpq;
 
-import io.tamada.ha.limits.Input;
+import io.tamada.io.file.InputReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -108,7 +108,7 @@ public final class LibpqEnvironment {
         Map<String, String> settings = new HashMap<>();
         try {
             // libpq reads bytes, so a comment in another encoding must not hide the settings.
-            new String(Input.bytes(file), StandardCharsets.UTF_8)
+            new String(InputReader.bytes(file), StandardCharsets.UTF_8)
                     .lines()
                     .map(String::strip)
                     .dropWhile(line -> !line.startsWith("[" + variable("service") + "]"))

@@ -1,6 +1,7 @@
 package io.tamada.io.libpq;
 
 import io.tamada.ha.limits.Input;
+import io.tamada.io.file.InputReader;
 import io.tamada.io.tls.PemFiles;
 import io.tamada.io.tls.RevocationLists;
 import java.io.IOException;
@@ -18,7 +19,7 @@ record RevocationCheck(X509TrustManager trust, List<Path> files) implements X509
 
     /// Returns `sslcrl` and the hashed names in `sslcrldir`, as far as they are readable.
     ///
-    /// @throws Input.Refused if one is too large; without it a revoked server would be trusted
+    /// @throws InputReader.Refused if one is too large; without it a revoked server would be trusted
     static List<Path> find(String file, String directory) throws IOException {
         List<Path> files = new ArrayList<>(List.of(Path.of(file)));
         if (!directory.isEmpty() && Files.isDirectory(Path.of(directory))) {
@@ -29,7 +30,7 @@ record RevocationCheck(X509TrustManager trust, List<Path> files) implements X509
         files.removeIf(path -> !Files.isRegularFile(path) || !Files.isReadable(path));
         for (Path list : files) {
             if (list.toFile().length() > Input.BYTES_MAX) {
-                throw new Input.Refused(
+                throw new InputReader.Refused(
                         "the revocation list %s is too large; the limit is %d bytes"
                                 .formatted(list, Input.BYTES_MAX));
             }

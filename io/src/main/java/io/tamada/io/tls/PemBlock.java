@@ -1,7 +1,7 @@
 package io.tamada.io.tls;
 
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.io.file.InputReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -54,8 +54,8 @@ final class PemBlock {
     /// The bytes of a file, unless it is too large to be PEM.
     static byte[] content(Path file) throws IOException {
         try {
-            return Input.bytes(file);
-        } catch (Input.Refused e) {
+            return InputReader.bytes(file);
+        } catch (InputReader.Refused e) {
             throw new IOException(file + ": is " + Errors.text(e) + "; expected PEM", e);
         }
     }

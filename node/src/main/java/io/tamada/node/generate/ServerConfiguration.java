@@ -6,6 +6,7 @@ import static io.tamada.node.generate.Template.map;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Errors;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.hba.AccessLine;
 import io.tamada.pg.hba.InitialRules;
 import io.tamada.pg.internal.PostgresText;
@@ -140,7 +141,7 @@ record ServerConfiguration(
                 return kind.equals("hba") ? marked(copies, lines) : copies;
             }
             problem = "an entry of " + file + " is not valid UTF-8";
-        } catch (Input.Refused e) {
+        } catch (InputReader.Refused e) {
             problem = Errors.text(e);
         } catch (IOException _) {
             problem = file + " cannot be read";

@@ -7,10 +7,10 @@ import io.tamada.configuration.Place;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.dcs.DcsProviders;
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.io.file.InputReader;
 import io.tamada.node.NodeException;
 import io.tamada.node.doctor.DiagnosticContext;
 import io.tamada.node.doctor.Doctor;
@@ -76,7 +76,7 @@ public final class NodeChecks {
                     !Files.exists(copy)
                             ? List.of()
                             : DynamicReview.ignoredKeys(
-                                    ConfigDocument.of(Json.parseObject(Input.text(copy))));
+                                    ConfigDocument.of(Json.parseObject(InputReader.text(copy))));
         } catch (IOException | JsonException _) {
             texts =
                     List.of(

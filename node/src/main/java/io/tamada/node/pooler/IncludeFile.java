@@ -1,7 +1,8 @@
 package io.tamada.node.pooler;
 
 import io.tamada.ha.limits.Input;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -73,7 +74,7 @@ record IncludeFile(Path path, Map<String, String> databases) {
         return Files.exists(path)
                 && Files.size(path) <= Input.BYTES_MAX
                 && agrees(
-                        new String(Input.bytes(path), StandardCharsets.UTF_8).strip(),
+                        new String(InputReader.bytes(path), StandardCharsets.UTF_8).strip(),
                         content(target).strip(),
                         target);
     }

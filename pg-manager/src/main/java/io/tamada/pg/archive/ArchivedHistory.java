@@ -2,8 +2,8 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Timeline;
-import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.internal.SideFile;

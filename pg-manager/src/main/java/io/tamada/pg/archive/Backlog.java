@@ -1,10 +1,10 @@
 package io.tamada.pg.archive;
 
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.internal.SideFile;
@@ -90,17 +90,17 @@ final class Backlog {
         }
         List<String> names = new ArrayList<>();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file()))) {
-            if (!member.value().equals(Input.line(in))) {
+            if (!member.value().equals(InputReader.line(in))) {
                 return List.of();
             }
-            for (String line = Input.line(in);
+            for (String line = InputReader.line(in);
                     line != null && names.size() < most;
-                    line = Input.line(in)) {
+                    line = InputReader.line(in)) {
                 if (WalQueue.NAME.matcher(line).matches() && isWanted.test(line)) {
                     names.add(line);
                 }
             }
-        } catch (Input.Refused e) {
+        } catch (InputReader.Refused e) {
             throw new IOException("a line of " + file() + " is " + Errors.text(e), e);
         }
         return List.copyOf(names);

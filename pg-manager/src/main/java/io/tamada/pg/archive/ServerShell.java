@@ -1,6 +1,6 @@
 package io.tamada.pg.archive;
 
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.DetachedLauncher;

@@ -2,7 +2,7 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.SystemId;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;

@@ -1,7 +1,7 @@
 package io.tamada.pg.config;
 
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.Upstream;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.config.file.DecodingGate;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
@@ -90,7 +90,7 @@ final class HeldBackCommits {
     private boolean hasLogicalSlot() throws IOException {
         for (Path slot : DataDirectory.entries(instance.data().file("pg_replslot"))) {
             Path state = slot.resolve("state");
-            if (Files.exists(state) && new SlotState(Input.storedBytes(state)).isLogical()) {
+            if (Files.exists(state) && new SlotState(InputReader.storedBytes(state)).isLogical()) {
                 return true;
             }
         }

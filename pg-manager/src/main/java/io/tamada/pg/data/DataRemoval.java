@@ -2,7 +2,7 @@ package io.tamada.pg.data;
 
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.CheckedDirectories;

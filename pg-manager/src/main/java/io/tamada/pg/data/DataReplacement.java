@@ -1,6 +1,6 @@
 package io.tamada.pg.data;
 
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
 import io.tamada.pg.os.CheckedDirectories;

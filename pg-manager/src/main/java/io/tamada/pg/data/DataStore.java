@@ -8,7 +8,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.format.ControlFile;

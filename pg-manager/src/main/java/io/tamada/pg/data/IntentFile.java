@@ -1,7 +1,7 @@
 package io.tamada.pg.data;
 
-import io.tamada.ha.limits.Input;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
@@ -54,7 +54,7 @@ final class IntentFile {
     /// not finish.
     List<Path> legacyTablespaces() throws IOException {
         Path note = SideFile.OLD_INTENT.of(data.root());
-        return Files.exists(note) ? Input.stored(note).lines().map(Path::of).toList() : List.of();
+        return Files.exists(note) ? InputReader.stored(note).lines().map(Path::of).toList() : List.of();
     }
 
     void forgetLegacyTablespaces() throws IOException {
@@ -142,7 +142,7 @@ final class IntentFile {
 
     private boolean isLateVolume(Path note) {
         try {
-            String before = Input.stored(note);
+            String before = InputReader.stored(note);
             return StartRecord.read(data, settings.get().name) != null
                     && before.startsWith(Mounts.target(data.root()) + "\n")
                     && !before.equals(place(data.root()));
@@ -219,7 +219,7 @@ final class IntentFile {
 
     private static Properties load(Path file) throws IOException {
         Properties p = new Properties();
-        p.load(new StringReader(Input.stored(file)));
+        p.load(new StringReader(InputReader.stored(file)));
         return p;
     }
 

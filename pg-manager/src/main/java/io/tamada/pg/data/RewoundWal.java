@@ -3,7 +3,7 @@ package io.tamada.pg.data;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.format.ControlFile;

@@ -1,7 +1,7 @@
 package io.tamada.pg.data;
 
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.internal.SideFile;

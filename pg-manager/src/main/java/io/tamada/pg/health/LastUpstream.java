@@ -1,11 +1,11 @@
 package io.tamada.pg.health;
 
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.time.Deadline;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.format.BackupLabel;
 import io.tamada.pg.format.SourceHistory;
 import io.tamada.pg.internal.SideFile;
@@ -73,7 +73,7 @@ public final class LastUpstream {
                 // It has been promoted since, or is a backup that may begin a new cluster.
                 Files.deleteIfExists(file);
             } else if (Files.exists(file)) {
-                lines = Input.stored(file).lines().toList();
+                lines = InputReader.stored(file).lines().toList();
             }
         } catch (IOException e) {
             LOG.log(System.Logger.Level.WARNING, "Could not use {0}: {1}", file, e.toString());

@@ -1,8 +1,8 @@
 package io.tamada.pg.health;
 
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
+import io.tamada.io.file.InputReader;
 import io.tamada.io.libpq.LibpqEnvironment;
 import io.tamada.io.tls.CertificateExpiry;
 import io.tamada.pg.internal.Credentials;
@@ -84,7 +84,7 @@ final class ServerCertificates implements ServerCheck {
 
     /// A file that cannot be used shows in the login that needs it.
     private static List<X509Certificate> read(Path file) {
-        try (InputStream in = new ByteArrayInputStream(Input.bytes(file))) {
+        try (InputStream in = new ByteArrayInputStream(InputReader.bytes(file))) {
             return CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
                     .map(X509Certificate.class::cast)
                     .toList();

@@ -1,6 +1,7 @@
 package io.tamada.pg.internal;
 
 import io.tamada.ha.limits.Input;
+import io.tamada.io.file.InputReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,16 +32,16 @@ public final class PostgresText {
         return new PostgresText(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// @throws Input.Refused if the file has too many bytes or lines
+    /// @throws InputReader.Refused if the file has too many bytes or lines
     public static PostgresText read(Path file) throws IOException {
         try {
-            return new PostgresText(Input.bytes(file)).checked(file + " is");
-        } catch (Input.Refused _) {
+            return new PostgresText(InputReader.bytes(file)).checked(file + " is");
+        } catch (InputReader.Refused _) {
             throw tooLarge(file + " is");
         }
     }
 
-    private PostgresText checked(String subject) throws Input.Refused {
+    private PostgresText checked(String subject) throws InputReader.Refused {
         int lines = 0;
         for (int start = 0; start < bytes.length; start = next(start)) {
             lines++;
@@ -51,8 +52,8 @@ public final class PostgresText {
         return this;
     }
 
-    private static Input.Refused tooLarge(String subject) {
-        return new Input.Refused(
+    private static InputReader.Refused tooLarge(String subject) {
+        return new InputReader.Refused(
                 "%s too large; the limit is %d bytes and %d lines"
                         .formatted(subject, Input.BYTES_MAX, Input.LINES_MAX));
     }
@@ -92,8 +93,8 @@ public final class PostgresText {
 
     /// Returns this text with another after it, which begins on a new line.
     ///
-    /// @throws Input.Refused if the result could not be [read][#read] again
-    public PostgresText followedBy(PostgresText other) throws Input.Refused {
+    /// @throws InputReader.Refused if the result could not be [read][#read] again
+    public PostgresText followedBy(PostgresText other) throws InputReader.Refused {
         ByteArrayOutputStream result = new ByteArrayOutputStream();
         result.writeBytes(bytes);
         if (bytes.length > 0 && bytes[bytes.length - 1] != '\n') {

@@ -1,6 +1,6 @@
 package io.tamada.pg.login;
 
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.internal.Credentials;
 import io.tamada.pg.os.ScratchDirectory;
 import io.tamada.pg.sql.ConnInfo;

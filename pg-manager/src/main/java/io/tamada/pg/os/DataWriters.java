@@ -1,8 +1,8 @@
 package io.tamada.pg.os;
 
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.port.PlatformThreads;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,7 +109,7 @@ public final class DataWriters {
     private Optional<ProcessFamily> recorded() {
         try {
             return RuntimeFiles.isOwn(file)
-                    ? Optional.of(ProcessFamily.parse(Input.stored(file)))
+                    ? Optional.of(ProcessFamily.parse(InputReader.stored(file)))
                     : Optional.empty();
         } catch (IOException | NumberFormatException e) {
             return Optional.empty();

@@ -1,6 +1,6 @@
 package io.tamada.pg.os;
 
-import io.tamada.ha.limits.Input;
+import io.tamada.io.file.InputReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ public record ServerRecord(ServerIdentity server, boolean detached) {
             if (!RuntimeFiles.isOwn(file)) {
                 return null;
             }
-            List<String> lines = Input.stored(file).lines().toList();
+            List<String> lines = InputReader.stored(file).lines().toList();
             List<String> words = List.of(String.join(" ", lines).split(" ", -1));
             if (words.size() < 8 || !words.subList(0, 2).equals(List.of("server", "1"))) {
                 return null;

@@ -1,7 +1,7 @@
 package io.tamada.pg.os;
 
 import io.tamada.ha.port.PlatformThreads;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;

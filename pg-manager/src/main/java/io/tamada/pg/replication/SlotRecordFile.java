@@ -4,7 +4,7 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.ha.port.SlotRecord;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.PostgresText;
 import io.tamada.pg.internal.SideFile;

@@ -1,7 +1,7 @@
 package io.tamada.pg.replication;
 
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalSegment;

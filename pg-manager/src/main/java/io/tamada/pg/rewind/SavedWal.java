@@ -2,7 +2,7 @@ package io.tamada.pg.rewind;
 
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.data.DataStore;
 import io.tamada.pg.data.SidePlaces;

@@ -1,6 +1,6 @@
 package io.tamada.pg.server;
 
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.ServerMessages;
 import io.tamada.pg.internal.SideFile;

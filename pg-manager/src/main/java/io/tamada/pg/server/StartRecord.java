@@ -2,10 +2,10 @@ package io.tamada.pg.server;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.settings.ServerConfig;
@@ -55,7 +55,7 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
         try {
             ConfigDocument file =
                     ConfigDocument.of(
-                            Json.parseObject(Input.stored(SideFile.START_RECORD.of(data.root()))));
+                            Json.parseObject(InputReader.stored(SideFile.START_RECORD.of(data.root()))));
             if (!name.value().equals(file.at("member"))) {
                 return null;
             }
@@ -76,7 +76,7 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
     /// Whether another member's server was the last to run on this data, as in a disk snapshot.
     public static boolean isOfAnother(DataDirectory data, MemberName name) {
         try {
-            return Json.parseObject(Input.stored(SideFile.START_RECORD.of(data.root())))
+            return Json.parseObject(InputReader.stored(SideFile.START_RECORD.of(data.root())))
                                     .get("member")
                             instanceof String member
                     && !member.equals(name.value());

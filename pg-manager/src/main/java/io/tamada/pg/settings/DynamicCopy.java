@@ -2,10 +2,10 @@ package io.tamada.pg.settings;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ public final class DynamicCopy {
             if (!Files.exists(file)) {
                 return Optional.empty();
             }
-            ConfigDocument kept = ConfigDocument.of(Json.parseObject(Input.text(file)));
+            ConfigDocument kept = ConfigDocument.of(Json.parseObject(InputReader.text(file)));
             return kept.root().isEmpty() ? Optional.empty() : Optional.of(kept);
         } catch (IOException | JsonException e) {
             LOG.log(

@@ -1,6 +1,6 @@
 package io.tamada.pg.sql;
 
-import io.tamada.ha.limits.Input;
+import io.tamada.io.file.InputReader;
 import io.tamada.io.libpq.LibpqEnvironment;
 import io.tamada.pg.internal.Credentials;
 import java.io.IOException;
@@ -21,7 +21,7 @@ public final class LibpqDefaults {
         }
         try {
             return Pgpass.hasPassword(passwordFile(), user);
-        } catch (Input.Refused _) {
+        } catch (InputReader.Refused _) {
             return true;
         } catch (IOException _) {
             return false;

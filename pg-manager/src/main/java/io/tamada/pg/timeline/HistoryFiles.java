@@ -3,7 +3,7 @@ package io.tamada.pg.timeline;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.internal.PostgresText;

@@ -1,12 +1,12 @@
 package io.tamada.pg.timeline;
 
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.server.PgInstance;
@@ -114,7 +114,7 @@ public final class LocalLineage {
 
     private static Lineage stored(DataDirectory data) {
         try {
-            return Lineage.parse(Input.stored(SideFile.LINEAGE.of(data.root())).strip());
+            return Lineage.parse(InputReader.stored(SideFile.LINEAGE.of(data.root())).strip());
         } catch (IOException e) {
             return Lineage.UNKNOWN;
         }

@@ -1,9 +1,9 @@
 package io.tamada.pg.timeline;
 
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.Lineage;
 import io.tamada.ha.model.TimelineOrigin;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.Background;
@@ -49,7 +49,7 @@ public final class OriginFile {
 
     public static @Nullable TimelineOrigin read(DataDirectory data) {
         try {
-            String line = Input.stored(SideFile.ORIGIN.of(data.root())).strip();
+            String line = InputReader.stored(SideFile.ORIGIN.of(data.root())).strip();
             Lineage named = Lineage.parse(line.substring(line.indexOf(' ') + 1));
             return named.isKnown() && (line.startsWith(AUTHORIZED) || line.startsWith(UNAUTHORIZED))
                     ? new TimelineOrigin(named.promotions().getLast(), line.startsWith(AUTHORIZED))

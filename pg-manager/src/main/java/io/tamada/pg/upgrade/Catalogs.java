@@ -1,7 +1,7 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.os.FileTrees;

@@ -1,9 +1,9 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.SystemId;
-import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.upgrade.UpgradeRecord.Programs;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
@@ -45,7 +45,7 @@ public final class ChosenPrograms {
     /// empty for one of release 0.2.0.
     static @Nullable String cluster(Volume data) throws IOException {
         return Files.exists(file(data))
-                ? Input.stored(file(data)).lines().skip(1).findFirst().orElse("")
+                ? InputReader.stored(file(data)).lines().skip(1).findFirst().orElse("")
                 : null;
     }
 
@@ -64,7 +64,7 @@ public final class ChosenPrograms {
                 return null;
             }
             String[] words =
-                    Input.stored(file).lines().findFirst().orElse("").strip().split(" ", 3);
+                    InputReader.stored(file).lines().findFirst().orElse("").strip().split(" ", 3);
             if (words.length < 3 || !Files.isExecutable(Path.of(words[2], "postgres"))) {
                 return null;
             }

@@ -1,7 +1,7 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.ha.limits.Input;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.format.DataDirectory;
@@ -36,7 +36,7 @@ final class OvertakenSlots {
         List<String> dropped = new ArrayList<>();
         for (String name : DataDirectory.names(directory, each -> !each.endsWith(DROPPED))) {
             Path state = directory.resolve(name).resolve("state");
-            if (Files.exists(state) && new SlotState(Input.storedBytes(state)).isLogical()) {
+            if (Files.exists(state) && new SlotState(InputReader.storedBytes(state)).isLogical()) {
                 Files.move(
                         directory.resolve(name),
                         directory.resolve(name + DROPPED),

@@ -1,6 +1,6 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.DataDirectory;
 import java.io.IOException;

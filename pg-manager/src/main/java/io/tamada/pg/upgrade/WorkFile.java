@@ -1,13 +1,13 @@
 package io.tamada.pg.upgrade;
 
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.SystemId;
-import io.tamada.ha.storage.DurableFiles;
 import io.tamada.ha.upgrade.LocalState;
 import io.tamada.ha.upgrade.Stage;
 import io.tamada.ha.upgrade.UpgradeRecord.Checkpoint;
 import io.tamada.ha.upgrade.UpgradeRecord.Plan;
 import io.tamada.ha.upgrade.UpgradeRecord.Programs;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.data.DataStore;
 import io.tamada.pg.format.DataDirectory;
@@ -50,7 +50,7 @@ final class WorkFile {
             return null;
         }
         Properties values = new Properties();
-        values.load(new StringReader(Input.stored(path(data))));
+        values.load(new StringReader(InputReader.stored(path(data))));
         return new WorkFile(data, values);
     }
 

@@ -8,7 +8,7 @@ import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.ServerHealth;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.ServerFixture;
 import io.tamada.pg.ServerParts;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.config.file.ConfigFileWriter;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.DataDirectory;
@@ -49,7 +50,7 @@ class LargeFilesTest {
         assertThat(data.version()).isEqualTo(PgVersion.UNKNOWN);
         assertThatThrownBy(() -> PostmasterFile.load(folder))
                 .hasMessageContaining("postmaster.pid is too large");
-        assertThatThrownBy(() -> Input.stored(SideFile.ORIGIN.of(folder)))
+        assertThatThrownBy(() -> InputReader.stored(SideFile.ORIGIN.of(folder)))
                 .hasMessageContaining("tamada.origin is too large");
     }
 

@@ -1,7 +1,6 @@
 package io.tamada.dcs.health.internal;
 
 import io.tamada.dcs.health.MemberReport;
-import io.tamada.ha.limits.Sizes;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.AlarmCode;
@@ -9,6 +8,7 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.io.file.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

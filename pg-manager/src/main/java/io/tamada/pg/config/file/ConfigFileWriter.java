@@ -1,8 +1,8 @@
 package io.tamada.pg.config.file;
 
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.hba.PeerRule;
 import io.tamada.pg.internal.PostgresText;
@@ -207,7 +207,7 @@ public final class ConfigFileWriter {
         PostgresText before = Files.exists(from) ? PostgresText.read(from) : PostgresText.EMPTY;
         try {
             write(to, before.followedBy(PostgresText.of(String.join("\n", lines) + "\n")).bytes());
-        } catch (Input.Refused e) {
+        } catch (InputReader.Refused e) {
             throw new IOException("could not append to " + to + ": " + Errors.text(e), e);
         }
     }
@@ -240,7 +240,7 @@ public final class ConfigFileWriter {
             if (!kept.equals(text)) {
                 rewrite(file, kept);
             }
-        } catch (Input.Refused _) {
+        } catch (InputReader.Refused _) {
             // No rule is added to such a file.
         }
     }
@@ -318,7 +318,7 @@ public final class ConfigFileWriter {
     private void copy(Path from, Path to, Set<PosixFilePermission> limit) throws IOException {
         try {
             write(to, PostgresText.read(from).bytes(), limit);
-        } catch (Input.Refused _) {
+        } catch (InputReader.Refused _) {
             boolean inData = to.startsWith(data.root());
             Set<PosixFilePermission> mode =
                     DurableFiles.within(

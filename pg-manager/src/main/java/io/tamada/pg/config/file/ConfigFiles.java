@@ -1,6 +1,6 @@
 package io.tamada.pg.config.file;
 
-import io.tamada.ha.limits.Input;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.hba.PeerRule;
 import io.tamada.pg.internal.PostgresText;
@@ -223,7 +223,7 @@ public final class ConfigFiles {
     private static List<String> accessLines(Path file) {
         try {
             return PostgresText.read(file).lines();
-        } catch (Input.Refused _) {
+        } catch (InputReader.Refused _) {
             return List.of("include " + file);
         } catch (IOException _) {
             return List.of();

@@ -1,6 +1,6 @@
 package io.tamada.pg.config.file;
 
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.PostgresText;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.tamada.pg.config.file;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import java.io.IOException;
@@ -43,7 +43,7 @@ record SourceFiles(ConfigDocument record) {
             return new SourceFiles(
                     ConfigDocument.of(
                             Json.parseObject(
-                                    Input.stored(SideFile.CONFIGURATION_MODES.of(data.root())))));
+                                    InputReader.stored(SideFile.CONFIGURATION_MODES.of(data.root())))));
         } catch (IOException | JsonException _) {
             return new SourceFiles(ConfigDocument.EMPTY);
         }

@@ -1,7 +1,7 @@
 package io.tamada.pg.guard.internal;
 
-import io.tamada.ha.limits.Input;
 import io.tamada.ha.policy.LeaseMargins;
+import io.tamada.io.file.InputReader;
 import io.tamada.pg.os.RuntimeFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -159,7 +159,7 @@ public final class GuardFile {
     }
 
     String device() throws IOException {
-        return Input.stored(path).lines().skip(2).findFirst().orElse("");
+        return InputReader.stored(path).lines().skip(2).findFirst().orElse("");
     }
 
     /// Makes guards of earlier generations exit.

@@ -9,7 +9,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Upstream;
-import io.tamada.ha.storage.DurableFiles;
+import io.tamada.io.file.DurableFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.settings.Parameters;

@@ -1,4 +1,4 @@
-package io.tamada.ha.limits;
+package io.tamada.io.file;
 
 import java.util.Locale;
 

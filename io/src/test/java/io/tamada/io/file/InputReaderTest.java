@@ -1,16 +1,17 @@
-package io.tamada.ha.limits;
+package io.tamada.io.file;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tamada.ha.limits.Input;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;
 
-class InputTest {
+class InputReaderTest {
 
     private static InputStream of(byte[] bytes) {
         return new ByteArrayInputStream(bytes);
@@ -18,18 +19,18 @@ class InputTest {
 
     @Test
     void textIsUtf8OrRefused() throws IOException {
-        assertThat(Input.text(of("zürich\r\n".getBytes(UTF_8)))).isEqualTo("zürich\r\n");
-        assertThatThrownBy(() -> Input.text(of("zürich".getBytes(ISO_8859_1))))
+        assertThat(InputReader.text(of("zürich\r\n".getBytes(UTF_8)))).isEqualTo("zürich\r\n");
+        assertThatThrownBy(() -> InputReader.text(of("zürich".getBytes(ISO_8859_1))))
                 .hasMessageContaining("not valid UTF-8");
     }
 
     @Test
     void readingStopsAtTheLimit() throws IOException {
-        assertThat(Input.text(of(new byte[Input.BYTES_MAX]))).hasSize(Input.BYTES_MAX);
+        assertThat(InputReader.text(of(new byte[Input.BYTES_MAX]))).hasSize(Input.BYTES_MAX);
         InputStream more = of(new byte[3 * Input.BYTES_MAX]);
 
-        assertThatThrownBy(() -> Input.text(more)).hasMessageContaining("the limit is");
-        assertThatThrownBy(() -> Input.line(more)).hasMessageContaining("the limit is");
+        assertThatThrownBy(() -> InputReader.text(more)).hasMessageContaining("the limit is");
+        assertThatThrownBy(() -> InputReader.line(more)).hasMessageContaining("the limit is");
         assertThat(more.available()).isPositive();
     }
 
@@ -37,9 +38,9 @@ class InputTest {
     void aLineLeavesTheRestToTheNextReader() throws IOException {
         InputStream in = of("yes\r\n\nrest".getBytes(UTF_8));
 
-        assertThat(Input.line(in)).isEqualTo("yes");
-        assertThat(Input.line(in)).isEmpty();
-        assertThat(Input.line(in)).isEqualTo("rest");
-        assertThat(Input.line(in)).isNull();
+        assertThat(InputReader.line(in)).isEqualTo("yes");
+        assertThat(InputReader.line(in)).isEmpty();
+        assertThat(InputReader.line(in)).isEqualTo("rest");
+        assertThat(InputReader.line(in)).isNull();
     }
 }

@@ -1,4 +1,4 @@
-package io.tamada.ha.storage;
+package io.tamada.io.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

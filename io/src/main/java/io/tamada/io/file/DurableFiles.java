@@ -1,4 +1,4 @@
-package io.tamada.ha.storage;
+package io.tamada.io.file;
 
 import io.tamada.ha.model.internal.Errors;
 import java.io.ByteArrayInputStream;
