@@ -21,4 +21,10 @@ open module io.tamada.configuration {
             io.tamada.ctl,
             io.tamada.dcs.raft,
             io.tamada.node;
+    exports io.tamada.configuration.keys to
+            io.tamada.agent,
+            io.tamada.client,
+            io.tamada.node,
+            io.tamada.pg,
+            io.tamada.rest;
 }

@@ -8,6 +8,7 @@ module io.tamada.pg {
     requires static org.jspecify;
     requires io.tamada.dcs;
     requires io.tamada.io;
+    requires io.tamada.configuration;
     requires org.postgresql.jdbc;
     // The compiler needs the annotations that the driver's classes use.
     requires static org.checkerframework.checker.qual;

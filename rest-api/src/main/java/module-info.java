@@ -6,6 +6,7 @@
 open module io.tamada.rest {
     requires io.tamada.dcs;
     requires io.tamada.io;
+    requires io.tamada.configuration;
     requires java.net.http;
     requires transitive io.tamada.ha;
     requires static org.jspecify;

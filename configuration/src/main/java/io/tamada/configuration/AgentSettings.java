@@ -5,7 +5,8 @@ import static io.tamada.configuration.Setting.local;
 import io.tamada.configuration.Setting.Effect;
 import io.tamada.configuration.Setting.Need;
 import io.tamada.configuration.ValueType.Amount.Unit;
-import io.tamada.ha.settings.AgentKeys;
+import io.tamada.configuration.keys.AgentKeys;
+import io.tamada.ha.settings.TagKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -313,17 +314,17 @@ final class AgentSettings {
                         "tags",
                         MAPPING,
                         "Tags that control the roles of this member. Custom tags are allowed."),
-                local(AgentKeys.TAGS_NOFAILOVER),
-                local(AgentKeys.TAGS_FAILOVER_PRIORITY),
-                local(AgentKeys.TAGS_NOSYNC),
-                local(AgentKeys.TAGS_SYNC_PRIORITY),
-                local(AgentKeys.TAGS_NOLOADBALANCE),
-                local(AgentKeys.TAGS_CLONEFROM),
+                local(TagKeys.NOFAILOVER),
+                local(TagKeys.FAILOVER_PRIORITY),
+                local(TagKeys.NOSYNC),
+                local(TagKeys.SYNC_PRIORITY),
+                local(TagKeys.NOLOADBALANCE),
+                local(TagKeys.CLONEFROM),
                 local(
                         "tags.replicatefrom",
                         OPTIONAL_TEXT,
                         "Member to stream from instead of the leader (cascading replication)."),
-                local(AgentKeys.TAGS_NOSTREAM));
+                local(TagKeys.NOSTREAM));
     }
 
     private static List<Setting> others() {

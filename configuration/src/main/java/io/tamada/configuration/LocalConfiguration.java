@@ -1,5 +1,6 @@
 package io.tamada.configuration;
 
+import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.configuration.launch.BackendJars;
 import io.tamada.ha.dcs.DcsProviders;
 import io.tamada.ha.dcs.StoreSetting;
@@ -8,7 +9,6 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.DynamicKeys;
 import java.util.HashMap;
 import java.util.HashSet;

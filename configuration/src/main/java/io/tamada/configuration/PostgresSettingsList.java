@@ -12,7 +12,8 @@ import static io.tamada.configuration.Setting.local;
 
 import io.tamada.configuration.Setting.Effect;
 import io.tamada.configuration.Setting.Need;
-import io.tamada.ha.settings.PostgresKeys;
+import io.tamada.configuration.keys.PostgresKeys;
+import io.tamada.ha.settings.DynamicKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -206,7 +207,7 @@ final class PostgresSettingsList {
                                                 "File that receives PostgreSQL's stderr: the output until `logging_collector` starts, or the whole log if that is off. The last 32 MB are kept.")
                                         .with(Effect.RESTART),
                                 both("postgresql.krbsrvname", TEXT, "Kerberos service name."),
-                                dynamic(PostgresKeys.USE_SLOTS)));
+                                dynamic(DynamicKeys.USE_SLOTS)));
         for (String role : List.of("primary", "replica", "standby_leader")) {
             all.add(
                     both(

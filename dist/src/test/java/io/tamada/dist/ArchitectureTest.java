@@ -66,8 +66,8 @@ class ArchitectureTest {
                     Map.entry("dcs-consul", Set.of("ha-core", "io", "dcs-support")),
                     Map.entry("dcs-kubernetes", Set.of("ha-core", "io", "dcs-support")),
                     Map.entry("testkit", Set.of("ha-core", "io", "dcs-support")),
-                    Map.entry("pg-manager", Set.of("ha-core", "io", "dcs-support")),
-                    Map.entry("rest-api", Set.of("ha-core", "io", "dcs-support")),
+                    Map.entry("pg-manager", Set.of("ha-core", "io", "dcs-support", "configuration")),
+                    Map.entry("rest-api", Set.of("ha-core", "io", "dcs-support", "configuration")),
                     Map.entry("citus", Set.of("ha-core")),
                     Map.entry(
                             "node",

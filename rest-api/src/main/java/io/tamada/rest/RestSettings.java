@@ -1,8 +1,8 @@
 package io.tamada.rest;
 
+import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.Key;
 import io.tamada.rest.http.CipherSuites;
 import io.tamada.rest.internal.ProductVersion;

@@ -1,8 +1,8 @@
 package io.tamada.rest;
 
+import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.Key;
 import java.util.List;
 import java.util.Objects;

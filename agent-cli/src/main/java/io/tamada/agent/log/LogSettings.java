@@ -1,8 +1,8 @@
 package io.tamada.agent.log;
 
+import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.Key;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

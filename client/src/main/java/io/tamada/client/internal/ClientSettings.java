@@ -2,11 +2,11 @@ package io.tamada.client.internal;
 
 import io.tamada.client.ClientException;
 import io.tamada.client.InputNames;
+import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.configuration.launch.BackendJars;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.DynamicKeys;
 import io.tamada.ha.settings.Key;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.tamada.ha.model;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.settings.DynamicKeys;
 import io.tamada.ha.settings.Key;
-import io.tamada.ha.settings.PostgresKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -105,8 +104,8 @@ public record ClusterSettings(
                 r.flag(DynamicKeys.PAUSE),
                 standby,
                 r.seconds(DynamicKeys.MEMBER_SLOTS_TTL),
-                Values.bool(document.at(PostgresKeys.USE_SLOTS.path()))
-                        .orElse(PostgresKeys.USE_SLOTS.defaultValue()),
+                Values.bool(document.at(DynamicKeys.USE_SLOTS.path()))
+                        .orElse(DynamicKeys.USE_SLOTS.defaultValue()),
                 r.permanentSlots(),
                 r.ignoreSlots(),
                 r.problems);

@@ -1,8 +1,8 @@
 package io.tamada.ha.model;
 
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.Key;
+import io.tamada.ha.settings.TagKeys;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,41 +33,41 @@ public record Tags(Map<String, Object> all) {
     /// `nofailover`, or a priority of 0 or less.
     public boolean neverLeads() {
         return all.containsKey("nofailover")
-                ? isTrue(AgentKeys.TAGS_NOFAILOVER)
-                : priority(AgentKeys.TAGS_FAILOVER_PRIORITY) <= 0;
+                ? isTrue(TagKeys.NOFAILOVER)
+                : priority(TagKeys.FAILOVER_PRIORITY) <= 0;
     }
 
     /// Returns the priority among candidates with the same WAL position. The highest wins; 0 means
     /// never.
     public int failoverPriority() {
-        return noFailover() ? 0 : priority(AgentKeys.TAGS_FAILOVER_PRIORITY);
+        return noFailover() ? 0 : priority(TagKeys.FAILOVER_PRIORITY);
     }
 
     /// Whether the member must not be a synchronous standby.
     public boolean noSync() {
         return drained()
                 || (all.containsKey("nosync")
-                        ? isTrue(AgentKeys.TAGS_NOSYNC)
-                        : priority(AgentKeys.TAGS_SYNC_PRIORITY) <= 0);
+                        ? isTrue(TagKeys.NOSYNC)
+                        : priority(TagKeys.SYNC_PRIORITY) <= 0);
     }
 
     /// Returns the priority for selection as a synchronous standby. The highest is preferred.
     public int syncPriority() {
-        return noSync() ? 0 : priority(AgentKeys.TAGS_SYNC_PRIORITY);
+        return noSync() ? 0 : priority(TagKeys.SYNC_PRIORITY);
     }
 
     public boolean noLoadBalance() {
-        return drained() || isTrue(AgentKeys.TAGS_NOLOADBALANCE);
+        return drained() || isTrue(TagKeys.NOLOADBALANCE);
     }
 
     /// Whether the member is a preferred source of base backups.
     public boolean cloneFrom() {
-        return isTrue(AgentKeys.TAGS_CLONEFROM);
+        return isTrue(TagKeys.CLONEFROM);
     }
 
     /// Whether the member uses only the archive. It does not stream and has no slot on any member.
     public boolean noStream() {
-        return isTrue(AgentKeys.TAGS_NOSTREAM);
+        return isTrue(TagKeys.NOSTREAM);
     }
 
     /// Returns the member to stream from instead of the leader; null if not set.

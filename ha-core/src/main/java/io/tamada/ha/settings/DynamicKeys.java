@@ -192,5 +192,8 @@ public final class DynamicKeys {
                     false,
                     "Retires this Citus worker group: the coordinator removes it from `pg_dist_node` when it has no shards.");
 
+    public static final Flag USE_SLOTS =
+            new Flag("postgresql.use_slots", true, "Enables replication slots for members.");
+
     private DynamicKeys() {}
 }

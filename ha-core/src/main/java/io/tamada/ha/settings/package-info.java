@@ -1,5 +1,5 @@
-/// The one declaration of each setting that has a default. The code that reads a setting, the
-/// validator and the manual all take it from here. Not part of the public API.
+/// The one declaration of each setting that the engine reads: the dynamic configuration and the
+/// tags. The validator and the manual also take them from here. Not part of the public API.
 @NullMarked
 package io.tamada.ha.settings;
 

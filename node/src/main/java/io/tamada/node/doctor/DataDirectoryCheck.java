@@ -1,11 +1,11 @@
 package io.tamada.node.doctor;
 
+import io.tamada.configuration.keys.PostgresKeys;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.internal.Errors;
-import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.PostgresManager;
 import io.tamada.pg.PostgresSettings;
 import io.tamada.pg.format.ControlFile;

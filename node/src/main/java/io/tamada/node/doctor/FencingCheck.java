@@ -2,10 +2,10 @@ package io.tamada.node.doctor;
 
 import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.LeaseMargins;
-import io.tamada.ha.settings.AgentKeys;
 import io.tamada.pg.guard.LeaseGuard;
 import io.tamada.pg.guard.internal.WatchdogSettings;
 import io.tamada.pg.os.OwnUser;

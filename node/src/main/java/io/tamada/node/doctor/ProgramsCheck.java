@@ -2,9 +2,9 @@ package io.tamada.node.doctor;
 
 import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
+import io.tamada.configuration.keys.PostgresKeys;
 import io.tamada.ha.limits.PostgresVersions;
 import io.tamada.ha.model.Finding;
-import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.settings.ShellWords;
 import io.tamada.pg.sql.PgVersion;
 import java.nio.file.Path;

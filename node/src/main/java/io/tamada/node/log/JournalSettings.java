@@ -1,8 +1,8 @@
 package io.tamada.node.log;
 
+import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.Key;
 import io.tamada.pg.internal.SideFile;
 import java.nio.file.Path;

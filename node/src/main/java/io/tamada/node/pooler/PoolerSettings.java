@@ -1,9 +1,9 @@
 package io.tamada.node.pooler;
 
 import io.tamada.configuration.HostPort;
+import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.settings.Key;
 import io.tamada.pg.internal.Secret;
 import java.nio.file.Path;

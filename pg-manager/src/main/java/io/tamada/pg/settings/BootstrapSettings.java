@@ -1,6 +1,6 @@
 package io.tamada.pg.settings;
 
-import io.tamada.ha.settings.AgentKeys;
+import io.tamada.configuration.keys.AgentKeys;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.tamada.pg.settings;
 
-import io.tamada.ha.settings.PostgresKeys;
+import io.tamada.configuration.keys.PostgresKeys;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

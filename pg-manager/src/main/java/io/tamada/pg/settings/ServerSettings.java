@@ -1,8 +1,8 @@
 package io.tamada.pg.settings;
 
+import io.tamada.configuration.keys.PostgresKeys;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.settings.PostgresKeys;
 import io.tamada.pg.hba.HbaRules;
 import io.tamada.pg.internal.ControlledParameter;
 import io.tamada.pg.internal.Credentials;

@@ -1,12 +1,12 @@
 package io.tamada.pg.guard.internal;
 
+import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.HaTimings;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.policy.LeaseMargins;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.Watchdog;
-import io.tamada.ha.settings.AgentKeys;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.pg.guard.internal.WatchdogSettings.Mode;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.tamada.pg.guard.internal;
 
+import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Values;
-import io.tamada.ha.settings.AgentKeys;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

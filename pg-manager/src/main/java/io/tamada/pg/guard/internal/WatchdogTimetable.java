@@ -1,7 +1,7 @@
 package io.tamada.pg.guard.internal;
 
+import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.ha.policy.LeaseMargins;
-import io.tamada.ha.settings.AgentKeys;
 import java.time.Duration;
 
 /// Fits the timeout of a device, which counts whole seconds, into the rest of the lease.

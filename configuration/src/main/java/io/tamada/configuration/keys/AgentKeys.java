@@ -1,4 +1,4 @@
-package io.tamada.ha.settings;
+package io.tamada.configuration.keys;
 
 import io.tamada.ha.settings.Key.Amount;
 import io.tamada.ha.settings.Key.Choice;
@@ -214,51 +214,6 @@ public final class AgentKeys {
                     "ctl.insecure",
                     false,
                     "Disables verification of REST API server certificates.");
-
-    public static final Flag TAGS_NOFAILOVER =
-            new Flag("tags.nofailover", false, "Prevents this member from becoming the leader.");
-
-    public static final Amount TAGS_FAILOVER_PRIORITY =
-            new Amount(
-                    "tags.failover_priority",
-                    Unit.NONE,
-                    1,
-                    Integer.MIN_VALUE,
-                    Integer.MAX_VALUE,
-                    "Failover priority among candidates at the same WAL position. The highest value wins; 0 prevents the member from becoming the leader.");
-
-    public static final Flag TAGS_NOSYNC =
-            new Flag(
-                    "tags.nosync",
-                    false,
-                    "Prevents this member from becoming a synchronous standby.");
-
-    public static final Amount TAGS_SYNC_PRIORITY =
-            new Amount(
-                    "tags.sync_priority",
-                    Unit.NONE,
-                    1,
-                    Integer.MIN_VALUE,
-                    Integer.MAX_VALUE,
-                    "Priority for selection as a synchronous standby. Higher values are preferred; 0 excludes the member.");
-
-    public static final Flag TAGS_NOLOADBALANCE =
-            new Flag(
-                    "tags.noloadbalance",
-                    false,
-                    "Excludes this member from read load balancing: `/replica` returns 503.");
-
-    public static final Flag TAGS_CLONEFROM =
-            new Flag(
-                    "tags.clonefrom",
-                    false,
-                    "Makes this member a preferred source of base backups.");
-
-    public static final Flag TAGS_NOSTREAM =
-            new Flag(
-                    "tags.nostream",
-                    false,
-                    "Disables streaming replication: the member restores WAL from the archive only.");
 
     public static final Choice LEASE_GUARD =
             new Choice(

@@ -1,4 +1,4 @@
-package io.tamada.ha.settings;
+package io.tamada.configuration.keys;
 
 import io.tamada.ha.settings.Key.Amount;
 import io.tamada.ha.settings.Key.Flag;
@@ -28,9 +28,6 @@ public final class PostgresKeys {
                     "postgresql.use_unix_socket_repl",
                     false,
                     "Makes local replication connections use the Unix socket.");
-
-    public static final Flag USE_SLOTS =
-            new Flag("postgresql.use_slots", true, "Enables replication slots for members.");
 
     public static final Text CREATE_REPLICA_METHODS =
             new Text(
