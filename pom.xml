@@ -39,6 +39,7 @@
     <module>ha-core</module>
     <module>io</module>
     <module>dcs-support</module>
+    <module>operations</module>
     <module>configuration</module>
     <module>testing/testkit</module>
     <module>pg-manager</module>
@@ -530,7 +531,6 @@
               <include>io/tamada/client/jdbc/*.java</include>
               <include>io/tamada/dcs/*.java</include>
               <include>io/tamada/dcs/health/*.java</include>
-              <include>io/tamada/dcs/plan/*.java</include>
               <include>io/tamada/ha/*.java</include>
               <include>io/tamada/ha/dcs/*.java</include>
               <include>io/tamada/ha/health/*.java</include>
@@ -539,6 +539,7 @@
               <include>io/tamada/ha/time/*.java</include>
               <include>io/tamada/jdbc/*.java</include>
               <include>io/tamada/node/*.java</include>
+              <include>io/tamada/operations/plan/*.java</include>
               <include>io/tamada/pg/*.java</include>
               <include>io/tamada/pg/guard/*.java</include>
               <include>io/tamada/rest/*.java</include>

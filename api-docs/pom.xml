@@ -56,7 +56,7 @@
           <configuration>
             <doctitle>Tamada ${project.version}</doctitle>
             <windowtitle>Tamada</windowtitle>
-            <sourcepath>../ha-core/src/main/java;../io/src/main/java;../dcs-support/src/main/java;../configuration/src/main/java;../pg-manager/src/main/java;../rest-api/src/main/java;../node/src/main/java;../jdbc/src/main/java;../client/src/main/java;../testing/testkit/src/main/java;../testing/testkit-cluster/src/main/java</sourcepath>
+            <sourcepath>../ha-core/src/main/java;../io/src/main/java;../dcs-support/src/main/java;../operations/src/main/java;../configuration/src/main/java;../pg-manager/src/main/java;../rest-api/src/main/java;../node/src/main/java;../jdbc/src/main/java;../client/src/main/java;../testing/testkit/src/main/java;../testing/testkit-cluster/src/main/java</sourcepath>
             <sourceFileExcludes>
               <exclude>module-info.java</exclude>
             </sourceFileExcludes>

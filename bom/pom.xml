@@ -73,6 +73,11 @@
       </dependency>
       <dependency>
         <groupId>io.tamada</groupId>
+        <artifactId>tamada-operations</artifactId>
+        <version>0.7.0</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tamada</groupId>
         <artifactId>tamada-configuration</artifactId>
         <version>0.7.0</version>
       </dependency>

@@ -363,6 +363,10 @@
         </dependency>
         <dependency>
           <groupId>io.tamada</groupId>
+          <artifactId>tamada-operations</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.tamada</groupId>
           <artifactId>tamada-configuration</artifactId>
         </dependency>
         <dependency>

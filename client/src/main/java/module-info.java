@@ -2,6 +2,7 @@
 module io.tamada.client {
     requires transitive io.tamada.dcs;
     requires transitive io.tamada.ha;
+    requires transitive io.tamada.operations;
     requires transitive java.sql;
     requires io.tamada.configuration;
     requires io.tamada.jdbc;

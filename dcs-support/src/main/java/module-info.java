@@ -11,15 +11,10 @@ open module io.tamada.dcs {
     requires transitive java.net.http;
 
     exports io.tamada.dcs;
-    exports io.tamada.dcs.health;
-    exports io.tamada.dcs.plan;
     exports io.tamada.dcs.codec to
             io.tamada.dcs.etcd,
             io.tamada.dcs.kubernetes,
-            io.tamada.node,
-            io.tamada.rest,
-            io.tamada.simulator,
-            io.tamada.testkit;
+            io.tamada.simulator;
     exports io.tamada.dcs.internal to
             io.tamada.client,
             io.tamada.ctl,
@@ -29,29 +24,11 @@ open module io.tamada.dcs {
             io.tamada.dcs.raft,
             io.tamada.dcs.zookeeper,
             io.tamada.node,
+            io.tamada.operations,
             io.tamada.rest,
             io.tamada.testkit;
-    exports io.tamada.dcs.health.internal to
-            io.tamada.client,
-            io.tamada.ctl,
-            io.tamada.rest,
-            io.tamada.simulator;
-    exports io.tamada.dcs.plan.internal to
-            io.tamada.client,
-            io.tamada.rest;
-    exports io.tamada.dcs.config to
-            io.tamada.client,
-            io.tamada.rest;
-    exports io.tamada.dcs.journal to
-            io.tamada.client,
-            io.tamada.rest;
     exports io.tamada.dcs.call to
             io.tamada.dcs.consul,
             io.tamada.dcs.etcd,
             io.tamada.dcs.kubernetes;
-    exports io.tamada.dcs.peer to
-            io.tamada.client,
-            io.tamada.node,
-            io.tamada.pg,
-            io.tamada.rest;
 }

@@ -26,6 +26,7 @@ open module io.tamada.ha {
             io.tamada.dcs.zookeeper,
             io.tamada.io,
             io.tamada.node,
+            io.tamada.operations,
             io.tamada.pg,
             io.tamada.rest,
             io.tamada.simulator,
@@ -35,18 +36,18 @@ open module io.tamada.ha {
             io.tamada.testkit;
     exports io.tamada.ha.health.internal to
             io.tamada.client,
-            io.tamada.dcs,
+            io.tamada.operations,
             io.tamada.rest;
     exports io.tamada.ha.port.internal to
             io.tamada.citus,
-            io.tamada.dcs,
             io.tamada.node,
+            io.tamada.operations,
             io.tamada.pg,
             io.tamada.simulator,
             io.tamada.testkit;
     exports io.tamada.ha.journal to
-            io.tamada.dcs,
             io.tamada.node,
+            io.tamada.operations,
             io.tamada.rest,
             io.tamada.testkit;
     exports io.tamada.ha.reconcile to
@@ -58,24 +59,24 @@ open module io.tamada.ha {
     exports io.tamada.ha.policy to
             io.tamada.agent,
             io.tamada.client,
-            io.tamada.dcs,
             io.tamada.node,
+            io.tamada.operations,
             io.tamada.pg,
             io.tamada.simulator,
             io.tamada.testkit;
     // The journal's codec reads the records of the policy's memory.
     exports io.tamada.ha.policy.state to
-            io.tamada.dcs,
+            io.tamada.operations,
             io.tamada.testkit;
     exports io.tamada.ha.policy.questions.election to
             io.tamada.client,
-            io.tamada.dcs;
+            io.tamada.operations;
     exports io.tamada.ha.policy.questions.sync to
-            io.tamada.dcs;
+            io.tamada.operations;
     exports io.tamada.ha.upgrade to
             io.tamada.client,
-            io.tamada.dcs,
             io.tamada.node,
+            io.tamada.operations,
             io.tamada.pg,
             io.tamada.rest,
             io.tamada.simulator,
@@ -88,6 +89,7 @@ open module io.tamada.ha {
             io.tamada.dcs,
             io.tamada.io,
             io.tamada.node,
+            io.tamada.operations,
             io.tamada.pg,
             io.tamada.rest,
             io.tamada.testkit;

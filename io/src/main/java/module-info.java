@@ -39,9 +39,9 @@ open module io.tamada.io {
             io.tamada.client,
             io.tamada.configuration,
             io.tamada.ctl,
-            io.tamada.dcs,
             io.tamada.dcs.kubernetes,
             io.tamada.dcs.raft,
             io.tamada.node,
+            io.tamada.operations,
             io.tamada.pg;
 }

@@ -9,6 +9,7 @@ module io.tamada.node {
     requires io.tamada.pg;
     requires io.tamada.rest;
     requires io.tamada.io;
+    requires io.tamada.operations;
     requires java.sql;
     requires static org.jspecify;
 

@@ -9,6 +9,7 @@ module io.tamada.pg {
     requires io.tamada.dcs;
     requires io.tamada.io;
     requires io.tamada.configuration;
+    requires io.tamada.operations;
     requires org.postgresql.jdbc;
     // The compiler needs the annotations that the driver's classes use.
     requires static org.checkerframework.checker.qual;

@@ -7,6 +7,7 @@ open module io.tamada.rest {
     requires io.tamada.dcs;
     requires io.tamada.io;
     requires io.tamada.configuration;
+    requires io.tamada.operations;
     requires java.net.http;
     requires transitive io.tamada.ha;
     requires static org.jspecify;

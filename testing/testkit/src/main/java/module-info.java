@@ -6,6 +6,7 @@ module io.tamada.testkit {
     requires transitive io.tamada.dcs;
     requires transitive io.tamada.ha;
     requires io.tamada.io;
+    requires io.tamada.operations;
     requires transitive org.assertj.core;
     requires transitive org.junit.jupiter.api;
     requires java.net.http;

@@ -1,11 +1,11 @@
 package io.tamada.client;
 
 import io.tamada.client.internal.journal.ClusterJournal;
-import io.tamada.dcs.journal.JournalRecord;
-import io.tamada.dcs.journal.JournalSummary;
-import io.tamada.dcs.journal.LeaderChanges;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.operations.journal.JournalRecord;
+import io.tamada.operations.journal.JournalSummary;
+import io.tamada.operations.journal.LeaderChanges;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tamada.client;
 
-import io.tamada.dcs.journal.JournalRecord;
+import io.tamada.operations.journal.JournalRecord;
 import java.time.Instant;
 import java.util.List;
 

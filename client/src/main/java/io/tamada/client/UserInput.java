@@ -2,9 +2,9 @@ package io.tamada.client;
 
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.dcs.internal.Timestamps;
-import io.tamada.ha.limits.EmptyConfig;
 import io.tamada.ha.limits.ReplicationChoice;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.operations.config.EmptyConfig;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.Optional;

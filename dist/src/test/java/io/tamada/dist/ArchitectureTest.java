@@ -59,32 +59,33 @@ class ArchitectureTest {
                     Map.entry("ha-core", Set.of()),
                     Map.entry("io", Set.of("ha-core")),
                     Map.entry("dcs-support", Set.of("ha-core", "io")),
+                    Map.entry("operations", Set.of("ha-core", "io", "dcs-support")),
                     Map.entry("configuration", Set.of("ha-core", "io")),
                     Map.entry("dcs-raft", Set.of("ha-core", "io", "dcs-support", "configuration")),
                     Map.entry("dcs-etcd", Set.of("ha-core", "io", "dcs-support")),
                     Map.entry("dcs-zookeeper", Set.of("ha-core", "io", "dcs-support")),
                     Map.entry("dcs-consul", Set.of("ha-core", "io", "dcs-support")),
                     Map.entry("dcs-kubernetes", Set.of("ha-core", "io", "dcs-support")),
-                    Map.entry("testkit", Set.of("ha-core", "io", "dcs-support")),
-                    Map.entry("pg-manager", Set.of("ha-core", "io", "dcs-support", "configuration")),
-                    Map.entry("rest-api", Set.of("ha-core", "io", "dcs-support", "configuration")),
+                    Map.entry("testkit", Set.of("ha-core", "io", "dcs-support", "operations")),
+                    Map.entry("pg-manager", Set.of("ha-core", "io", "dcs-support", "operations", "configuration")),
+                    Map.entry("rest-api", Set.of("ha-core", "io", "dcs-support", "operations", "configuration")),
                     Map.entry("citus", Set.of("ha-core")),
                     Map.entry(
                             "node",
-                            Set.of("ha-core", "io", "dcs-support", "configuration", "pg-manager", "rest-api", "citus")),
+                            Set.of("ha-core", "io", "dcs-support", "operations", "configuration", "pg-manager", "rest-api", "citus")),
                     Map.entry("jdbc", Set.of()),
-                    Map.entry("client", Set.of("ha-core", "io", "dcs-support", "configuration", "jdbc")),
+                    Map.entry("client", Set.of("ha-core", "io", "dcs-support", "operations", "configuration", "jdbc")),
                     Map.entry(
                             "agent-cli",
                             Set.of("ha-core", "io", "dcs-support", "configuration", "rest-api", "node")),
                     Map.entry(
-                            "ctl-cli", Set.of("ha-core", "io", "dcs-support", "configuration", "client")),
+                            "ctl-cli", Set.of("ha-core", "io", "dcs-support", "operations", "configuration", "client")),
                     Map.entry(
                             "benchmarks", Set.of("ha-core", "dcs-support", "rest-api", "testkit")),
                     Map.entry("harness", Set.of("ha-core", "io", "dcs-support", "testkit", "pg-manager")),
                     Map.entry(
                             "simulator",
-                            Set.of("ha-core", "dcs-support", "testkit", "pg-manager", "rest-api")),
+                            Set.of("ha-core", "dcs-support", "operations", "testkit", "pg-manager", "rest-api")),
                     Map.entry(
                             "testkit-cluster",
                             Set.of(
@@ -95,6 +96,9 @@ class ArchitectureTest {
                                     "node",
                                     "client")),
                     Map.entry("dist", Set.of("agent-cli", "ctl-cli")));
+
+    /// The one package that is not named after its module, because release 0.7.0 published it.
+    private static final String VERDICT = "io.tamada.dcs.health";
 
     private static final Set<String> WITHOUT_CODE = Set.of("bom");
 
@@ -788,6 +792,9 @@ class ArchitectureTest {
     }
 
     private static String longestPrefix(List<String> packages, String className) {
+        if (className.startsWith(VERDICT + ".")) {
+            return "io.tamada.operations";
+        }
         return packages.stream()
                 .filter(name -> className.startsWith(name + "."))
                 .max(Comparator.comparingInt(String::length))

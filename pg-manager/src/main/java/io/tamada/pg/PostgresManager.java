@@ -1,6 +1,5 @@
 package io.tamada.pg;
 
-import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterStatus;
@@ -26,6 +25,7 @@ import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.operations.protocol.MemberObservations;
 import io.tamada.pg.health.Probes;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;

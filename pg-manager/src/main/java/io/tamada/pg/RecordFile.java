@@ -2,7 +2,6 @@ package io.tamada.pg;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.peer.RecordDocument;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
@@ -13,6 +12,7 @@ import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.internal.RecordStorage;
 import io.tamada.io.file.DurableFiles;
 import io.tamada.io.file.InputReader;
+import io.tamada.operations.protocol.RecordDocument;
 import io.tamada.pg.format.BackupLabel;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;

@@ -3,12 +3,12 @@ package io.tamada.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
-import io.tamada.dcs.peer.RecordDocument;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.model.internal.StoredRecords;
+import io.tamada.operations.protocol.RecordDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.tamada.rest;
 
-import io.tamada.dcs.peer.MemberLogin;
 import io.tamada.ha.model.ConfigDocument;
+import io.tamada.operations.protocol.MemberLogin;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;

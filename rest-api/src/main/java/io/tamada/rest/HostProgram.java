@@ -1,7 +1,7 @@
 package io.tamada.rest;
 
-import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.ClusterView;
+import io.tamada.operations.protocol.MemberObservations;
 import io.tamada.rest.internal.ReloadOutcome;
 import java.time.Duration;
 import java.util.Map;

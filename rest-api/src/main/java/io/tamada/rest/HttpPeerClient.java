@@ -1,10 +1,6 @@
 package io.tamada.rest;
 
 import io.tamada.dcs.HttpLine;
-import io.tamada.dcs.peer.MemberIdentity;
-import io.tamada.dcs.peer.MemberLogin;
-import io.tamada.dcs.peer.MemberLogin.Unidentified;
-import io.tamada.dcs.peer.RecordDocument;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
@@ -17,6 +13,10 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.io.host.UrlHost;
+import io.tamada.operations.protocol.MemberIdentity;
+import io.tamada.operations.protocol.MemberLogin;
+import io.tamada.operations.protocol.MemberLogin.Unidentified;
+import io.tamada.operations.protocol.RecordDocument;
 import io.tamada.rest.endpoint.ReadEndpoints;
 import io.tamada.rest.format.PeerDocuments;
 import io.tamada.rest.internal.ProductVersion;

@@ -1,13 +1,13 @@
 package io.tamada.rest;
 
-import io.tamada.dcs.peer.ErrorCode;
-import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Metric;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PlatformThreads;
+import io.tamada.operations.protocol.ErrorCode;
+import io.tamada.operations.protocol.MemberIdentity;
 import io.tamada.rest.auth.AuthRateLimiter;
 import io.tamada.rest.auth.Authorization;
 import io.tamada.rest.auth.HostNames;

@@ -1,12 +1,12 @@
 package io.tamada.client.internal;
 
-import io.tamada.dcs.config.TrialResult;
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Versioned;
+import io.tamada.operations.config.TrialResult;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;

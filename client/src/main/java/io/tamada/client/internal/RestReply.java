@@ -1,7 +1,7 @@
 package io.tamada.client.internal;
 
 import io.tamada.dcs.health.MemberReport;
-import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.operations.protocol.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a request to a member.

@@ -3,7 +3,7 @@ package io.tamada.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.client.OperationResult;
-import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.operations.protocol.ErrorCode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

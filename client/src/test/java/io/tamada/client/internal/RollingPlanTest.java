@@ -3,7 +3,6 @@ package io.tamada.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tamada.dcs.health.internal.RestartOrder;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -13,6 +12,7 @@ import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Versioned;
+import io.tamada.operations.health.RestartOrder;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -5,7 +5,7 @@ import io.tamada.client.Operation;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Reason;
 import io.tamada.ctl.Ctl;
-import io.tamada.dcs.plan.Consequence;
+import io.tamada.operations.plan.Consequence;
 
 /// Shows what an operation costs, asks for consent, and runs only the plan that was confirmed.
 ///

@@ -7,7 +7,7 @@ import io.tamada.client.OperationResult;
 import io.tamada.client.Outcome;
 import io.tamada.ctl.Ctl;
 import io.tamada.ctl.CtlError;
-import io.tamada.dcs.plan.Candidate;
+import io.tamada.operations.plan.Candidate;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;

@@ -1,4 +1,4 @@
-/// The JSON formats of the DCS keys and of the journal.
+/// The JSON formats of the DCS keys.
 @NullMarked
 package io.tamada.dcs.codec;
 

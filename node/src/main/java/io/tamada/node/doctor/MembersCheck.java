@@ -1,12 +1,12 @@
 package io.tamada.node.doctor;
 
-import io.tamada.dcs.peer.ClockSkew;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.Deadline;
 import io.tamada.node.internal.PeerClients;
+import io.tamada.operations.protocol.ClockSkew;
 import io.tamada.rest.HttpPeerClient;
 import io.tamada.rest.PeerClock;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.tamada.node.internal;
 
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.operations.protocol.MemberIdentity;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.RuntimeFiles;
 import io.tamada.rest.HttpPeerClient;

@@ -1,11 +1,11 @@
 package io.tamada.node.log;
 
 import io.tamada.dcs.Json;
-import io.tamada.dcs.codec.ObservationCodec;
 import io.tamada.ha.JournalEntry;
 import io.tamada.ha.journal.JournalSink;
 import io.tamada.ha.journal.RecordedDecision;
 import io.tamada.ha.port.PlatformThreads;
+import io.tamada.operations.journal.ObservationCodec;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;

@@ -1,9 +1,6 @@
 package io.tamada.node.rehearsal;
 
 import io.tamada.dcs.health.MemberReport;
-import io.tamada.dcs.peer.MemberObservations.Rehearsed;
-import io.tamada.dcs.peer.Rehearsal;
-import io.tamada.dcs.peer.Rehearsal.Route;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.ConfigDocument;
@@ -15,6 +12,9 @@ import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Upstream;
+import io.tamada.operations.protocol.MemberObservations.Rehearsed;
+import io.tamada.operations.protocol.Rehearsal;
+import io.tamada.operations.protocol.Rehearsal.Route;
 import io.tamada.pg.source.ExpectedServer;
 import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.pg.sql.LibpqDefaults;

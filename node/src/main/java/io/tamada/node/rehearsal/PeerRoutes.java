@@ -1,11 +1,11 @@
 package io.tamada.node.rehearsal;
 
 import io.tamada.dcs.health.MemberReport;
-import io.tamada.dcs.peer.Rehearsal;
-import io.tamada.dcs.peer.Rehearsal.Result;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.operations.protocol.Rehearsal;
+import io.tamada.operations.protocol.Rehearsal.Result;
 import io.tamada.pg.source.ExpectedServer;
 import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.pg.sql.Sql;

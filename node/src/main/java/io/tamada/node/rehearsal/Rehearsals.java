@@ -1,9 +1,5 @@
 package io.tamada.node.rehearsal;
 
-import io.tamada.dcs.peer.MemberObservations;
-import io.tamada.dcs.peer.MemberObservations.Rehearsed;
-import io.tamada.dcs.peer.Rehearsal;
-import io.tamada.dcs.peer.Rehearsal.Route;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.Subscription;
@@ -17,6 +13,10 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.Deadline;
+import io.tamada.operations.protocol.MemberObservations;
+import io.tamada.operations.protocol.MemberObservations.Rehearsed;
+import io.tamada.operations.protocol.Rehearsal;
+import io.tamada.operations.protocol.Rehearsal.Route;
 import io.tamada.pg.archive.ArchiveAccess;
 import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.rest.MemberRelay;

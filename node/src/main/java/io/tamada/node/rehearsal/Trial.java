@@ -1,8 +1,8 @@
 package io.tamada.node.rehearsal;
 
-import io.tamada.dcs.peer.MemberObservations.Rehearsed;
-import io.tamada.dcs.peer.Rehearsal;
-import io.tamada.dcs.peer.Rehearsal.Route;
+import io.tamada.operations.protocol.MemberObservations.Rehearsed;
+import io.tamada.operations.protocol.Rehearsal;
+import io.tamada.operations.protocol.Rehearsal.Route;
 import java.time.Duration;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package io.tamada.node.rehearsal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.peer.Rehearsal;
+import io.tamada.operations.protocol.Rehearsal;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

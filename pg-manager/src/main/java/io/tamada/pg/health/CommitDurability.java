@@ -1,8 +1,8 @@
 package io.tamada.pg.health;
 
-import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
+import io.tamada.operations.protocol.MemberObservations;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package io.tamada.pg.health;
 
-import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.Finding;
+import io.tamada.operations.protocol.MemberObservations;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
 import io.tamada.pg.os.CommandRunner;

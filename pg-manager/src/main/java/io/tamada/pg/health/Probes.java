@@ -1,6 +1,5 @@
 package io.tamada.pg.health;
 
-import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
@@ -9,6 +8,7 @@ import io.tamada.ha.model.WalShortage;
 import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.time.Deadline;
+import io.tamada.operations.protocol.MemberObservations;
 import io.tamada.pg.data.DataCreation;
 import io.tamada.pg.data.DataStore;
 import io.tamada.pg.login.Logins;

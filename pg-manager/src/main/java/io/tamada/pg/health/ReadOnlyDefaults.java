@@ -1,9 +1,9 @@
 package io.tamada.pg.health;
 
-import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Values;
+import io.tamada.operations.protocol.MemberObservations;
 import io.tamada.pg.settings.ServerSettings;
 import java.nio.file.Path;
 import java.sql.Connection;

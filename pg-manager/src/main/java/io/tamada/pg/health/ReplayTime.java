@@ -1,8 +1,8 @@
 package io.tamada.pg.health;
 
-import io.tamada.dcs.peer.MemberObservations.Backlog;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
+import io.tamada.operations.protocol.MemberObservations.Backlog;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

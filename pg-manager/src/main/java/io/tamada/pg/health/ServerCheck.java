@@ -1,7 +1,7 @@
 package io.tamada.pg.health;
 
-import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.Finding;
+import io.tamada.operations.protocol.MemberObservations;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.sql.SQLException;

@@ -1,12 +1,12 @@
 package io.tamada.pg.health;
 
-import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.operations.protocol.MemberObservations;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.login.Logins;

@@ -1,8 +1,8 @@
 package io.tamada.pg.health;
 
-import io.tamada.dcs.peer.MemberObservations;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.internal.Values;
+import io.tamada.operations.protocol.MemberObservations;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;

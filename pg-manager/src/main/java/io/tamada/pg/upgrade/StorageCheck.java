@@ -1,7 +1,7 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.ha.model.Finding;
-import io.tamada.ha.upgrade.MemberCheck;
+import io.tamada.operations.protocol.MemberCheck;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.internal.SideFile;
 import java.io.IOException;

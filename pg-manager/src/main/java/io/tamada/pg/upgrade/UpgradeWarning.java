@@ -1,7 +1,7 @@
 package io.tamada.pg.upgrade;
 
 import io.tamada.ha.model.Finding;
-import io.tamada.ha.upgrade.MemberCheck;
+import io.tamada.operations.protocol.MemberCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,11 +2,11 @@ package io.tamada.pg.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.peer.MemberObservations.Backlog;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.SystemId;
+import io.tamada.operations.protocol.MemberObservations.Backlog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.ha.HaEvent;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
+import io.tamada.operations.health.HealthFacts;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;

@@ -1,10 +1,10 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.internal.JsonBinding;
-import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.internal.ConfigSecrets;
+import io.tamada.operations.protocol.ErrorCode;
+import io.tamada.operations.protocol.JsonBinding;
 import io.tamada.rest.ConfigService;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.http.Request;

@@ -1,6 +1,5 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.peer.MemberIdentity;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
@@ -10,6 +9,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.port.PeerClient.Candidacy;
 import io.tamada.ha.port.PeerClient.FailsafePing;
+import io.tamada.operations.protocol.MemberIdentity;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;

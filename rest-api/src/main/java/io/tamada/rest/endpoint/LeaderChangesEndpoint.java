@@ -2,14 +2,14 @@ package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.internal.Timestamps;
-import io.tamada.dcs.journal.AbandonedRequests;
-import io.tamada.dcs.journal.JournalRecord;
-import io.tamada.dcs.journal.JournalSummary;
-import io.tamada.dcs.journal.LeaderChanges;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.TimelineHistory;
+import io.tamada.operations.journal.AbandonedRequests;
+import io.tamada.operations.journal.JournalRecord;
+import io.tamada.operations.journal.JournalSummary;
+import io.tamada.operations.journal.LeaderChanges;
 import io.tamada.rest.MemberRelay.Reply;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;

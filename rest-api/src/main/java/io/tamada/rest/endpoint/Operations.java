@@ -1,9 +1,9 @@
 package io.tamada.rest.endpoint;
 
 import io.tamada.dcs.internal.Timestamps;
-import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.time.TimeSource;
+import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.rest.http.MemoryPool;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;

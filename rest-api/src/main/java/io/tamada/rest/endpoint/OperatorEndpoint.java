@@ -1,14 +1,14 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.peer.ErrorCode;
-import io.tamada.dcs.plan.internal.MemberPlans;
-import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.OperatorRequest.Outcome;
 import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.internal.Values;
+import io.tamada.operations.plan.internal.MemberPlans;
+import io.tamada.operations.plan.internal.Plan;
+import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;

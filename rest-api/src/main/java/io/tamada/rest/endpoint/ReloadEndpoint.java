@@ -1,6 +1,6 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;

@@ -1,15 +1,15 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.peer.ErrorCode;
-import io.tamada.dcs.plan.internal.Plan;
-import io.tamada.dcs.plan.internal.RemovalPlan;
-import io.tamada.dcs.plan.internal.TagRequest;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.OperatorRequest;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.internal.SlotNames;
+import io.tamada.operations.plan.internal.Plan;
+import io.tamada.operations.plan.internal.RemovalPlan;
+import io.tamada.operations.plan.internal.TagRequest;
+import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.peer.ErrorCode;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DcsEntry;
@@ -11,6 +10,7 @@ import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.ha.time.Deadline;
+import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.rest.http.Response;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;

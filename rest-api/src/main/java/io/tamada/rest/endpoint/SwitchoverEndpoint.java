@@ -1,10 +1,5 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.journal.AbandonedRequests;
-import io.tamada.dcs.peer.ErrorCode;
-import io.tamada.dcs.plan.internal.LeaderChangePlan;
-import io.tamada.dcs.plan.internal.LeaderChangeWatch;
-import io.tamada.dcs.plan.internal.Plan;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.dcs.DcsEntry;
@@ -22,6 +17,11 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.time.Deadline;
+import io.tamada.operations.journal.AbandonedRequests;
+import io.tamada.operations.plan.internal.LeaderChangePlan;
+import io.tamada.operations.plan.internal.LeaderChangeWatch;
+import io.tamada.operations.plan.internal.Plan;
+import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;

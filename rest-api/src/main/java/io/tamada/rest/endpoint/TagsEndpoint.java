@@ -1,9 +1,5 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.health.internal.HealthFacts;
-import io.tamada.dcs.peer.ErrorCode;
-import io.tamada.dcs.plan.internal.TagChange;
-import io.tamada.dcs.plan.internal.TagRequest;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
@@ -12,6 +8,10 @@ import io.tamada.ha.dcs.WriteResult;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.FailoverRequest;
+import io.tamada.operations.health.HealthFacts;
+import io.tamada.operations.plan.internal.TagChange;
+import io.tamada.operations.plan.internal.TagRequest;
+import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.dcs.internal.JsonBinding;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.port.PlatformThreads;
+import io.tamada.operations.protocol.JsonBinding;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;

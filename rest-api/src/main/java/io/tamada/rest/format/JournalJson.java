@@ -1,9 +1,9 @@
 package io.tamada.rest.format;
 
-import io.tamada.dcs.codec.ObservationCodec;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.JournalEntry;
 import io.tamada.ha.journal.RecordedDecision;
+import io.tamada.operations.journal.ObservationCodec;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;

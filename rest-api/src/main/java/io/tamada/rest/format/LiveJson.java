@@ -1,12 +1,12 @@
 package io.tamada.rest.format;
 
-import io.tamada.dcs.health.internal.RestartOrder;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.Alarm;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LeaderKey;
 import io.tamada.ha.model.Lsn;
+import io.tamada.operations.health.RestartOrder;
 import io.tamada.rest.internal.ProductVersion;
 import java.time.Duration;
 import java.time.Instant;

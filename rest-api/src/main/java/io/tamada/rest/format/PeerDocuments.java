@@ -2,7 +2,6 @@ package io.tamada.rest.format;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.health.MemberReport;
-import io.tamada.dcs.peer.RecordDocument;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Peer;
 import io.tamada.ha.model.PeerAnswer;
@@ -10,6 +9,7 @@ import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.port.PeerClient.Candidacy;
 import io.tamada.ha.port.PeerClient.Consent;
 import io.tamada.ha.port.PeerClient.FailsafePing;
+import io.tamada.operations.protocol.RecordDocument;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,9 +2,6 @@ package io.tamada.rest.format;
 
 import io.tamada.dcs.health.MemberReport;
 import io.tamada.dcs.internal.Timestamps;
-import io.tamada.dcs.journal.OwnTerm;
-import io.tamada.dcs.peer.MemberObservations;
-import io.tamada.dcs.peer.UpgradeIdentifiers;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
@@ -14,6 +11,8 @@ import io.tamada.ha.model.RestartFilter;
 import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.model.internal.MemberExtras;
+import io.tamada.operations.journal.OwnTerm;
+import io.tamada.operations.protocol.MemberObservations;
 import io.tamada.rest.HostProgram;
 import io.tamada.rest.internal.ProductVersion;
 import java.time.Duration;

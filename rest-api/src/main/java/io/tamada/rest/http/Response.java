@@ -1,7 +1,7 @@
 package io.tamada.rest.http;
 
 import io.tamada.dcs.Json;
-import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.operations.protocol.ErrorCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;

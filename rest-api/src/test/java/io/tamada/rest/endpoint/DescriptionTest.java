@@ -3,7 +3,7 @@ package io.tamada.rest.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
-import io.tamada.dcs.peer.ErrorCode;
+import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.rest.FakeNode;
 import io.tamada.rest.HostPort;
 import io.tamada.rest.RawHttp;

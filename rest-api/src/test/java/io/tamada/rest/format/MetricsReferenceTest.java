@@ -3,12 +3,12 @@ package io.tamada.rest.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.health.ClusterHealth;
-import io.tamada.dcs.health.internal.HealthFacts;
 import io.tamada.ha.HaStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
+import io.tamada.operations.health.HealthFacts;
 import io.tamada.rest.Statuses;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.tamada.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.dcs.Json;
-import io.tamada.dcs.codec.ObservationCodec;
 import io.tamada.ha.journal.RecordedDecision;
 import io.tamada.ha.policy.HaPolicy;
+import io.tamada.operations.journal.ObservationCodec;
 import io.tamada.simulator.world.AgentProcess;
 import io.tamada.simulator.world.Machine;
 import io.tamada.simulator.world.Story;

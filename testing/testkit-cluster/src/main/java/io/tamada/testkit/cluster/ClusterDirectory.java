@@ -32,6 +32,7 @@ final class ClusterDirectory {
                     "io.tamada.ha.HaAgent",
                     "io.tamada.io.tls.PemFiles",
                     "io.tamada.dcs.KeyValueDcs",
+                    "io.tamada.dcs.health.ClusterHealth",
                     "io.tamada.configuration.LocalConfiguration",
                     "io.tamada.pg.PostgresManager",
                     "io.tamada.rest.RestServer",

@@ -1,7 +1,7 @@
 package io.tamada.testkit.internal;
 
-import io.tamada.dcs.codec.ObservationCodec;
 import io.tamada.ha.policy.Memory;
+import io.tamada.operations.journal.ObservationCodec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.tamada.testkit.internal;
 
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
-import io.tamada.dcs.codec.ObservationCodec;
 import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
+import io.tamada.operations.journal.ObservationCodec;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -1,5 +1,0 @@
-/// One pure function for each operation. The client and the REST API only present its result.
-@NullMarked
-package io.tamada.dcs.plan.internal;
-
-import org.jspecify.annotations.NullMarked;

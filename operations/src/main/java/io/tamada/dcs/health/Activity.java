@@ -1,0 +1,185 @@
+package io.tamada.dcs.health;
+
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.FailoverRequest;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.operations.health.HealthFacts;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// How a cluster that has no serving leader is getting one by itself.
+///
+/// @param title `starting`, `restarting`, `switching over` or `failing over`
+/// @param message what happens next, in whole sentences
+public record Activity(String title, String message) {
+
+    private static final String FAILING_OVER = "failing over";
+    private static final String WAIT = " No action is needed.";
+
+    /// Returns null if a leader serves or may serve, and if waiting will not bring one.
+    static @Nullable Activity of(HealthFacts facts, FailoverOutlook failover) {
+        ClusterView view = facts.view();
+        if (facts.serving() == null && !facts.dcsReachable() && awaitsDcs(facts)) {
+            return new Activity("starting", "The members are waiting for the DCS to start." + WAIT);
+        }
+        if (facts.serving() != null
+                || facts.isLeaderUnknown()
+                || !facts.dcsReachable()
+                || facts.members().stream()
+                        .anyMatch(m -> facts.raises(m, AlarmCode.NO_LEADER, AlarmCode.LONG_WAIT))) {
+            return null;
+        }
+        MemberStatus holder = view.leaderMember();
+        MemberReport own = holder == null ? null : facts.report(holder.name());
+        if (holder != null && own != null && own.problem() == null) {
+            boolean lastToStop =
+                    own.state().equals(PostgresState.STOPPING.text())
+                            && !failover.isPossible()
+                            && requested(view) == null;
+            return facts.isStuck(holder) || lastToStop ? null : ofLeader(facts, holder.name(), own);
+        }
+        Collection<MemberReport> reports = facts.reports().values();
+        if (holder == null
+                && !facts.settings().paused()
+                && facts.members().stream().noneMatch(facts::isStuck)
+                && reports.stream().anyMatch(MemberReport::isBusy)
+                && (view.systemId() == null || reports.stream().allMatch(MemberReport::isBusy))) {
+            return new Activity("starting", "The members are starting." + WAIT);
+        }
+        if (!failover.isPossible() || (view.leaderName() != null && !isLeaseExpiring(facts))) {
+            return null;
+        }
+        // A leader that has failed cannot hand over.
+        Activity requested = requested(view);
+        if (requested != null && (view.isLeaderless() || requested.title.equals(FAILING_OVER))) {
+            return requested;
+        }
+        Duration age = facts.leaseAge();
+        String cause =
+                view.leaderName() == null || age == null
+                        ? "There is no leader. "
+                        : "%s has not responded for %d s. "
+                                .formatted(view.leaderName(), age.toSeconds());
+        return new Activity(
+                FAILING_OVER,
+                cause
+                        + succession(facts, failover)
+                        + (failover.shortcomings().isEmpty() ? ending(facts) : ""));
+    }
+
+    /// A DCS may keep a key for twice its ttl. One that lasts longer will not expire by itself.
+    private static boolean isLeaseExpiring(HealthFacts facts) {
+        Duration age = facts.leaseAge();
+        return age != null
+                && facts.isLeaseOverdue()
+                && age.compareTo(facts.settings().timings().ttl().multipliedBy(2)) <= 0;
+    }
+
+    /// Members that are started together report a DCS that is not there yet only in a note.
+    private static boolean awaitsDcs(HealthFacts facts) {
+        List<Alarm> alarms =
+                facts.members().stream().flatMap(m -> facts.alarms(m).stream()).toList();
+        return facts.view().systemId() == null
+                && alarms.stream().allMatch(Alarm::isNote)
+                && alarms.stream()
+                        .anyMatch(a ->
+                                a.is(AlarmCode.DCS_AWAITS_PARTNERS)
+                                        || a.is(AlarmCode.DCS_NO_MAJORITY));
+    }
+
+    /// The holder of the leader key responds, and does not serve yet or any more.
+    private static @Nullable Activity ofLeader(
+            HealthFacts facts, MemberName holder, MemberReport report) {
+        ClusterView view = facts.view();
+        Activity requested = requested(view);
+        if (requested != null || !report.isBusy()) {
+            return requested;
+        }
+        MemberName former = view.status().author();
+        return former == null || former.equals(holder)
+                ? new Activity(
+                        "restarting",
+                        "PostgreSQL on %s is in state '%s'.%s"
+                                .formatted(holder, report.state(), WAIT))
+                : new Activity(
+                        FAILING_OVER,
+                        "%s is taking over from %s.%s".formatted(holder, former, ending(facts)));
+    }
+
+    private static @Nullable Activity requested(ClusterView view) {
+        return switch (view.failover() == null ? null : view.failover().value()) {
+            case FailoverRequest.Switchover request when request.scheduledAt() == null ->
+                    new Activity(
+                            "switching over",
+                            "%s is handing over, as requested.%s"
+                                    .formatted(request.leader(), WAIT));
+            case FailoverRequest.Failover(MemberName to) ->
+                    new Activity(FAILING_OVER, "A failover to %s was requested.".formatted(to));
+            case null, default -> null;
+        };
+    }
+
+    /// Whether strict mode blocks the commits of a new primary, because no other member runs.
+    ///
+    /// @param ignored a member that does not count
+    static boolean blocksCommits(HealthFacts facts, @Nullable String ignored) {
+        long running =
+                facts.members().stream()
+                        .filter(m -> !m.name().value().equals(ignored) && !m.tags().noSync())
+                        .filter(m -> facts.report(m.name()).answer() instanceof PeerAnswer.Answered)
+                        .count();
+        return facts.settings().replication().isStrict()
+                && !facts.settings().isStandbyCluster()
+                && running < 2;
+    }
+
+    private static String ending(HealthFacts facts) {
+        return blocksCommits(facts, null)
+                ? " Strict mode then blocks commits until a standby runs again."
+                : WAIT;
+    }
+
+    /// Says who takes over when the lease expires, and whether that loses commits.
+    private static String succession(HealthFacts facts, FailoverOutlook failover) {
+        Duration age = facts.view().isLeaderless() ? null : facts.leaseAge();
+        Duration ttl = facts.settings().timings().ttl();
+        String when =
+                facts.view().isLeaderless()
+                        ? "now"
+                        : age == null
+                                ? "within %d s".formatted(ttl.toSeconds())
+                                : "in about %d s"
+                                        .formatted(Math.max(1, ttl.toSeconds() - age.toSeconds()));
+        return "%s takes over %s, and %s%s."
+                .formatted(
+                        String.join(" or ", failover.candidates()),
+                        when,
+                        failover.mayLoseCommits()
+                                ? "may lose the latest commits"
+                                : "loses no commits",
+                        failover.shortcomings().isEmpty()
+                                ? ""
+                                : "; but " + failover.shortcomings());
+    }
+
+    /// Describes a leader that does not respond to the caller, but may well serve its clients.
+    static String ofUnknownLeader(HealthFacts facts, FailoverOutlook failover) {
+        Duration age = facts.leaseAge();
+        return "%s does not respond to this host, but %s. %s"
+                .formatted(
+                        facts.view().leaderName(),
+                        age == null
+                                ? "still holds the leader key"
+                                : "renewed its lease %d s ago".formatted(age.toSeconds()),
+                        failover.isPossible()
+                                ? "If it has failed, " + succession(facts, failover)
+                                : failover.sentence() + ".");
+    }
+}

@@ -1,0 +1,137 @@
+package io.tamada.dcs.health;
+
+import io.tamada.dcs.internal.Timestamps;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.Lineage;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.TimelineHistory;
+import io.tamada.operations.health.HealthFacts;
+import io.tamada.operations.journal.ChangeKind;
+import io.tamada.operations.journal.OwnTerm;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The failover by which the leader came to lead.
+///
+/// @param formerSeen when the former leader was last seen to renew its lease; null unless that
+///   lease ran out
+/// @param outage for how long writes were stopped; null if that is unknown, or if they still are
+/// @param commits a clause that says whether commits were lost
+public record Takeover(
+        String leader,
+        String former,
+        Instant at,
+        @Nullable Instant formerSeen,
+        @Nullable Duration outage,
+        String commits) {
+
+    /// Returns null unless the leader's journal shows a failover, or a leader that was shut down.
+    static @Nullable Takeover of(HealthFacts facts) {
+        MemberName leader = facts.serving();
+        Map<?, ?> term = leader == null ? Map.of() : facts.report(leader).term();
+        Object kind = term.get(OwnTerm.KIND);
+        Instant since = time(term.get(OwnTerm.SINCE));
+        if (leader == null
+                || facts.settings().isStandbyCluster()
+                || since == null
+                || !(term.get(OwnTerm.FORMER_LEADER) instanceof String former)
+                || !(ChangeKind.FAILOVER.code().equals(kind)
+                        || ChangeKind.HANDOVER.code().equals(kind))) {
+            return null;
+        }
+        // The journal has the beginning of the promotion, and the history its end.
+        TimelineHistory history = facts.view().history();
+        Instant promoted =
+                history == null
+                                || history.isEmpty()
+                                || !leader.value().equals(history.last().newLeader())
+                        ? null
+                        : time(history.last().time());
+        Instant at = promoted != null && promoted.isAfter(since) ? promoted : since;
+        Instant seen = time(term.get(OwnTerm.FORMER_SEEN));
+        Duration outage =
+                seen == null || Activity.blocksCommits(facts, former)
+                        ? null
+                        : Duration.between(seen, at);
+        return new Takeover(
+                leader.value(), former, at, seen, outage, commits(facts, leader, former));
+    }
+
+    /// A loss that a member has found outweighs what the election has concluded.
+    private static String commits(HealthFacts facts, MemberName leader, String former) {
+        for (MemberStatus member : facts.members()) {
+            for (Alarm alarm : facts.alarms(member)) {
+                if (alarm.code().equals("commits_lost")) {
+                    return member.name() + " reports that " + alarm.message();
+                }
+            }
+        }
+        List<Lineage.Promotion> promotions =
+                facts.report(leader).answer() instanceof PeerAnswer.Answered answer
+                        ? answer.lineage().promotions()
+                        : List.of();
+        if (endedWithoutLoss(facts, promotions, 1)) {
+            // Another missing member may have led before, and may have the only copy of a commit.
+            List<String> others =
+                    facts.missing().stream().filter(name -> !name.equals(former)).toList();
+            return others.isEmpty()
+                            || promotions.size() < 3
+                            || endedWithoutLoss(facts, promotions, 2)
+                    ? "no commits were lost"
+                    : "this failover lost no commits; whether an earlier one did is unknown without "
+                            + String.join(" and ", others);
+        }
+        MemberReport returned = facts.report(MemberName.of(former));
+        if (!"streaming".equals(returned.replicationState())) {
+            return "whether commits were lost is unknown until %s %s"
+                    .formatted(
+                            former, facts.missing().contains(former) ? "returns" : "has rejoined");
+        }
+        return returned.term().containsKey(OwnTerm.REJOINED)
+                ? former
+                        + " has rejoined and found no lost commits, unless their saved WAL was deleted since"
+                : "whether commits were lost is unknown, because %s has no record of them"
+                        .formatted(former);
+    }
+
+    /// @param ago 1 for the timeline before the leader's, 2 for the one before that
+    private static boolean endedWithoutLoss(
+            HealthFacts facts, List<Lineage.Promotion> promotions, int ago) {
+        int index = promotions.size() - 1 - ago;
+        return index >= 0
+                && facts.view()
+                        .status()
+                        .losslessEnds()
+                        .containsKey(promotions.get(index).timeline());
+    }
+
+    private static @Nullable Instant time(@Nullable Object text) {
+        return Timestamps.parse(String.valueOf(text)).orElse(null);
+    }
+
+    /// @param missing whether the former leader has not returned
+    String message(boolean missing, Function<Instant, String> clock) {
+        String tookOver =
+                missing
+                        ? "%s is missing%s. %s took over"
+                                .formatted(
+                                        former,
+                                        formerSeen == null
+                                                ? ""
+                                                : " since " + clock.apply(formerSeen),
+                                        leader)
+                        : leader + " took over from " + former;
+        String stopped =
+                outage == null
+                        ? ""
+                        : "writes were stopped for %d s, and "
+                                .formatted(outage.plusMillis(500).toSeconds());
+        return "%s at %s; %s%s.".formatted(tookOver, clock.apply(at), stopped, commits);
+    }
+}

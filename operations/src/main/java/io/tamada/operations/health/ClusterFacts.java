@@ -1,0 +1,97 @@
+package io.tamada.operations.health;
+
+import io.tamada.dcs.health.Activity;
+import io.tamada.dcs.health.FailoverOutlook;
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.Alarm.Severity;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.internal.Values;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The input of a [ClusterCheck].
+///
+/// @param activity null unless the cluster is getting a leader by itself
+/// @param voters the servers of an embedded DCS; null for another DCS
+public record ClusterFacts(
+        HealthFacts facts,
+        FailoverOutlook failover,
+        @Nullable Activity activity,
+        StoreServers.@Nullable Listing voters) {
+
+    /// How long standbys may take to connect after a start or a promotion.
+    static final Duration SETTLING = Duration.ofSeconds(30);
+
+    /// Whether the cluster is getting a leader, or has only just got one.
+    boolean isSettling() {
+        MemberName leader = facts.serving();
+        return leader == null ? activity != null : facts.report(leader).hasStartedWithin(SETTLING);
+    }
+
+    boolean isSettling(MemberName member) {
+        MemberReport report = facts.report(member);
+        return isSettling() || report.hasStartedWithin(SETTLING);
+    }
+
+    /// Makes a finding a note, without a remedy, if it will end by itself.
+    static Finding noteIf(boolean temporary, Finding finding) {
+        return temporary
+                ? new Finding(
+                        finding.code(), Severity.NOTE, finding.subject(), finding.message(), "")
+                : finding;
+    }
+
+    /// Returns a command for this cluster, ready to be pasted into a shell.
+    String command(String name, Object... arguments) {
+        return Stream.concat(Stream.of(facts.cluster()), Stream.of(arguments))
+                .map(word -> Values.shellWord(word.toString()))
+                .collect(Collectors.joining(" ", "tamadactl " + name + " ", ""));
+    }
+
+    /// Returns a finding whose cause the member's journal shows.
+    Finding seeJournal(MemberName member, AlarmCode code, String message) {
+        return code.finding(message, command("why", "--member", member)).about(member.value());
+    }
+
+    /// A leader that renews its lease is not replaced automatically, even if nobody can connect to
+    /// it. A failover can lose commits, so it is suggested only when the members' own alarms show
+    /// that the leader has been cut off for a while.
+    ///
+    /// @return the end of a remedy; empty if a failover is not called for
+    String ifCutOff(MemberName member) {
+        MemberStatus leader = facts.view().leaderMember();
+        if (!facts.dcsReachable()
+                || leader == null
+                || !leader.name().equals(member)
+                || facts.isLeaseOverdue()) {
+            return "";
+        }
+        List<MemberStatus> standbys =
+                facts.members().stream()
+                        .filter(other -> !other.name().equals(member) && !other.tags().noFailover())
+                        .filter(other -> HealthFacts.isRunning(facts.report(other.name())))
+                        .toList();
+        if (!facts.raises(leader, AlarmCode.COMMITS_BLOCKED, AlarmCode.COMMITS_WAITING)
+                && !standbys.stream()
+                        .allMatch(m -> facts.raises(m, AlarmCode.STANDBY_WITHOUT_WAL))) {
+            return "";
+        }
+        return standbys.stream()
+                .map(MemberStatus::name)
+                .max(
+                        Comparator.comparing((MemberName name) -> facts.report(name).position())
+                                .thenComparing(name -> facts.view().sync().value().lists(name)))
+                .map(best ->
+                        "; if it stays cut off and keeps the leader key, run: "
+                                + command("failover", "--candidate", best))
+                .orElse("");
+    }
+}

@@ -1,0 +1,271 @@
+package io.tamada.operations.health;
+
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.health.Objection;
+import io.tamada.ha.health.internal.Eligibility;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.Alarm.Severity;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.ClusterSettings;
+import io.tamada.ha.model.ClusterView;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberRole;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.SlotDefinition;
+import io.tamada.ha.model.internal.MemberTags;
+import io.tamada.ha.model.internal.SlotNames;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What is known about a cluster at one moment.
+///
+/// @param cluster the cluster name, for the suggested commands
+/// @param view the last state read from the DCS
+/// @param dcsReachable false if that state may be outdated
+/// @param reports what the members say about themselves; a key in the DCS outlives its member
+public record HealthFacts(
+        String cluster,
+        ClusterView view,
+        ClusterSettings settings,
+        boolean dcsReachable,
+        Map<MemberName, MemberReport> reports) {
+
+    /// The path at which a standby probes its server before it responds.
+    public static final String FRESH = "patroni";
+
+    /// Begins the problem of a member whose certificate the caller has rejected. That says nothing
+    /// about the member's health.
+    public static final String DISTRUSTED = "this client does not trust the certificate of ";
+
+    /// With these alarms, a server that does not answer its agent still serves its clients.
+    private static final List<AlarmCode> ONLY_THE_AGENT_IS_LOCKED_OUT =
+            List.of(
+                    AlarmCode.LOGIN_REFUSED,
+                    AlarmCode.NO_FREE_CONNECTION,
+                    AlarmCode.OVERLOADED,
+                    AlarmCode.MONITORING_FAILS);
+
+    public HealthFacts {
+        reports = Map.copyOf(reports);
+    }
+
+    /// Collects the members' reports. It asks for the result of their last HA cycle, which costs
+    /// them nothing, and for a new one only where an old position would look like lag, or where the
+    /// leader does not respond.
+    ///
+    /// @param ask sends `GET` for a path to the members concurrently, and returns the reports in
+    ///   the same order
+    public static HealthFacts collect(
+            String cluster,
+            ClusterView view,
+            ClusterSettings settings,
+            boolean dcsReachable,
+            BiFunction<List<MemberStatus>, String, List<MemberReport>> ask) {
+        List<MemberStatus> members = new ArrayList<>(view.members().values());
+        if (view.isLeaderless()) {
+            // A primary that runs by failsafe consent has no key any more.
+            view.failsafe()
+                    .value()
+                    .members()
+                    .forEach((name, url) -> {
+                        if (view.member(name) == null) {
+                            members.add(MemberStatus.builder(name).apiUrl(url).build());
+                        }
+                    });
+        }
+        Map<MemberName, MemberReport> reports = new HashMap<>();
+        List<MemberReport> last = ask.apply(members, "health");
+        int leader = members.indexOf(view.leaderMember());
+        boolean unanswered = leader >= 0 && last.get(leader).problem() != null;
+        List<MemberStatus> behind = new ArrayList<>();
+        for (int i = 0; i < members.size(); i++) {
+            MemberName name = members.get(i).name();
+            reports.put(name, last.get(i));
+            if (!view.leader().isHeldBy(name)
+                    && ((unanswered && last.get(i).leaderLeaseAge() != null)
+                            || lag(view, settings, name, last.get(i).answer()) != null)) {
+                behind.add(members.get(i));
+            }
+        }
+        List<MemberReport> fresh = ask.apply(behind, FRESH);
+        for (int i = 0; i < behind.size(); i++) {
+            if (fresh.get(i).problem() == null) {
+                reports.put(behind.get(i).name(), fresh.get(i));
+            }
+        }
+        // A DCS that only the caller can use is of no use to the cluster.
+        List<MemberReport> responding =
+                reports.values().stream().filter(report -> report.problem() == null).toList();
+        boolean usable =
+                responding.isEmpty() || responding.stream().anyMatch(MemberReport::reachesDcs);
+        return new HealthFacts(cluster, view, settings, dcsReachable && usable, reports);
+    }
+
+    /// Measures a member against all WAL of the leader, whether or not it holds commits.
+    static @Nullable Objection lag(
+            ClusterView view, ClusterSettings settings, MemberName name, PeerAnswer answer) {
+        return Eligibility.of(view, settings)
+                .toReplace(
+                        view.status().optime(),
+                        settings.maximumLagOnFailover(),
+                        0,
+                        view.status().lineage())
+                .first(name, answer, Set.of(Objection.Reason.LAG));
+    }
+
+    /// Returns the rules of an election, for the members as they report themselves.
+    public Eligibility eligibility() {
+        return Eligibility.of(view.toBuilder().members(members()).build(), settings);
+    }
+
+    public MemberReport report(MemberName name) {
+        return reports.getOrDefault(name, MemberReport.unreachable("not queried"));
+    }
+
+    public boolean isDistrusted(MemberName name) {
+        String problem = report(name).problem();
+        return problem != null && problem.startsWith(DISTRUSTED);
+    }
+
+    /// Returns the members of the view, with the tags and the replication state of this moment.
+    public List<MemberStatus> members() {
+        return view.members().values().stream().map(this::current).toList();
+    }
+
+    /// The sender knows the replication state of a member whose agent is down, and of Patroni
+    /// before 3.1.
+    private MemberStatus current(MemberStatus member) {
+        if (isDistrusted(member.name())) {
+            return member;
+        }
+        MemberReport report = report(member.name());
+        boolean sentTo = reports.values().stream().anyMatch(r -> r.sendsTo(member.name()));
+        String own = report.replicationState();
+        return member.toBuilder()
+                .replicationState(own == null && sentTo ? "streaming" : own)
+                .tags(report.problem() == null ? report.tags() : member.tags())
+                .build();
+    }
+
+    public List<Alarm> alarms(MemberStatus member) {
+        MemberReport report = report(member.name());
+        return report.problem() == null ? report.alarms() : member.alarms();
+    }
+
+    /// Whether a member has an alarm with one of these codes that is more than a note.
+    public boolean raises(MemberStatus member, AlarmCode... codes) {
+        return alarms(member).stream()
+                .anyMatch(a -> a.severity() != Severity.NOTE && Stream.of(codes).anyMatch(a::is));
+    }
+
+    /// Whether a member has an alarm that keeps it from its job, so that waiting will not help it.
+    public boolean isStuck(MemberStatus member) {
+        return alarms(member).stream().anyMatch(Alarm::disablesMember);
+    }
+
+    /// Returns how long ago a standby last saw the leader renew its lease; null if none reports it.
+    public @Nullable Duration leaseAge() {
+        return reports.values().stream()
+                .map(MemberReport::leaderLeaseAge)
+                .filter(Objects::nonNull)
+                .min(Comparator.naturalOrder())
+                .orElse(null);
+    }
+
+    /// Whether the leader has missed a renewal of its lease.
+    public boolean isLeaseOverdue() {
+        Duration age = leaseAge();
+        return age != null && age.toMillis() > settings.timings().ttl().toMillis() / 2;
+    }
+
+    /// Whether the leader does not respond to the caller, while nothing shows that it has failed.
+    public boolean isLeaderUnknown() {
+        MemberStatus leader = view.leaderMember();
+        return leader != null
+                && serving() == null
+                && report(leader.name()).problem() != null
+                && leader.isRunning()
+                && !isLeaseOverdue()
+                && (dcsReachable
+                        || reports.values().stream().anyMatch(r -> r.isTamada() && r.reachesDcs()));
+    }
+
+    /// Returns the members that run as a primary or standby leader, whatever the leader key says.
+    List<MemberName> leading() {
+        return reports.keySet().stream()
+                .filter(name -> leads(report(name)) || leadsUnchecked(name))
+                .sorted()
+                .toList();
+    }
+
+    /// The DCS is all that is known about a member whose certificate the caller does not accept.
+    private boolean leadsUnchecked(MemberName name) {
+        MemberStatus key = view.member(name);
+        return isDistrusted(name) && view.leader().isHeldBy(name) && key != null && key.isRunning();
+    }
+
+    private static boolean leads(MemberReport report) {
+        return (report.has(MemberRole.PRIMARY) || report.has(MemberRole.STANDBY_LEADER))
+                && (isRunning(report)
+                        || report.alarms().stream()
+                                .anyMatch(a ->
+                                        ONLY_THE_AGENT_IS_LOCKED_OUT.stream().anyMatch(a::is)));
+    }
+
+    static boolean isRunning(MemberReport report) {
+        return report.state().equals(PostgresState.RUNNING.text());
+    }
+
+    /// Returns the member that serves as the leader; null if none does. That is the holder of the
+    /// leader key, unless the key is free or may be outdated.
+    public @Nullable MemberName serving() {
+        List<MemberName> leading = leading();
+        MemberName holder = view.leaderName();
+        if (holder != null && leading.contains(holder)) {
+            return holder;
+        }
+        return (holder != null && dcsReachable) || leading.isEmpty() ? null : leading.getFirst();
+    }
+
+    public List<MemberName> inFailsafe() {
+        return reports.keySet().stream()
+                .filter(name -> report(name).flag("failsafe_mode_is_active"))
+                .sorted()
+                .toList();
+    }
+
+    /// Returns the members that have left the DCS, and still have slots or are drained. The DCS has
+    /// only the names of the slots, which stand in for the names that no member remembers.
+    public List<String> missing() {
+        Map<String, String> bySlot = new TreeMap<>();
+        view.status().retainSlots().forEach(slot -> bySlot.put(slot, slot));
+        Stream<MemberName> remembered =
+                reports.values().stream().flatMap(MemberReport::absentMembers);
+        remembered
+                .filter(name -> hasSlot(view, settings, name))
+                .forEach(name -> bySlot.put(SlotNames.of(name), name.value()));
+        MemberTags.drained(settings.document())
+                .forEach(name -> bySlot.put(SlotNames.of(name), name.value()));
+        view.members().keySet().forEach(name -> bySlot.remove(SlotNames.of(name)));
+        return List.copyOf(bySlot.values());
+    }
+
+    /// Whether the cluster keeps a slot for a member that is absent.
+    public static boolean hasSlot(ClusterView view, ClusterSettings settings, MemberName member) {
+        String slot = SlotNames.of(member);
+        return view.status().retainSlots().contains(slot)
+                || settings.permanentSlots().get(slot) instanceof SlotDefinition.Physical;
+    }
+}

@@ -1,0 +1,64 @@
+package io.tamada.operations.health;
+
+import static io.tamada.operations.health.ClusterFacts.noteIf;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
+import io.tamada.ha.model.MemberName;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Exactly one member serves as the leader, by the authority of the DCS.
+final class LeaderCheck implements ClusterCheck {
+
+    private static final String RESTORE_DCS = "restore access to the DCS";
+
+    @Override
+    public List<Finding> run(ClusterFacts cluster) {
+        HealthFacts facts = cluster.facts();
+        List<Finding> found = new ArrayList<>();
+        boolean temporary = cluster.activity() != null;
+        if (!facts.dcsReachable()) {
+            found.add(
+                    noteIf(
+                            temporary,
+                            AlarmCode.DCS_UNREACHABLE.finding(
+                                    "the DCS is unreachable, so the list of members may be outdated",
+                                    RESTORE_DCS)));
+        }
+        MemberName holder = facts.view().leaderName();
+        if (holder == null && (facts.dcsReachable() || facts.serving() == null)) {
+            found.add(
+                    noteIf(
+                            temporary,
+                            AlarmCode.NO_LEADER.finding(
+                                    "there is no leader", cluster.command("why"))));
+        } else if (holder != null && facts.serving() == null && !facts.isLeaderUnknown()) {
+            String message =
+                    holder + " holds the leader key, but is not seen to serve as the leader";
+            found.add(
+                    noteIf(
+                            temporary,
+                            HealthReasons.LEADER_DOWN.finding(message, cluster.command("why"))));
+        }
+        if (facts.leading().size() > 1) {
+            found.add(
+                    HealthReasons.SEVERAL_LEADERS.finding(
+                            "several members act as the leader: " + facts.leading(),
+                            "stop PostgreSQL on those that do not hold the leader key, and back up their data"));
+        }
+        for (MemberName name : facts.inFailsafe()) {
+            String message = "failsafe mode is active because the DCS is unreachable";
+            found.add(
+                    HealthReasons.FAILSAFE_ACTIVE
+                            .finding(message, RESTORE_DCS)
+                            .about(name.value()));
+        }
+        if (facts.settings().paused()) {
+            found.add(
+                    HealthReasons.PAUSED.finding(
+                            "paused; automatic failover is disabled", cluster.command("resume")));
+        }
+        return found;
+    }
+}

@@ -1,0 +1,167 @@
+package io.tamada.operations.health;
+
+import static io.tamada.operations.health.ClusterFacts.noteIf;
+
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.dcs.StoreServers;
+import io.tamada.ha.model.Alarm;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PostgresState;
+import io.tamada.ha.model.internal.MemberTags;
+import io.tamada.ha.model.internal.Values;
+import io.tamada.ha.upgrade.UpgradeRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// Every member responds and runs PostgreSQL, and every voter of the embedded DCS is there.
+final class MembersCheck implements ClusterCheck {
+
+    /// The notes that mean that a member is not ready yet. They keep the cluster from being
+    /// healthy, so that a rolling procedure does not go on to the next host. The verdict has
+    /// findings of its own for the other conditions that begin as notes.
+    private static final Set<String> PENDING =
+            Set.of(
+                    "login_refused",
+                    "overloaded",
+                    "standby_refuses_queries",
+                    "archiving_off",
+                    "wal_not_archived",
+                    "logical_decoding_blocked",
+                    "dcs_no_majority",
+                    "dcs_voter_unreachable",
+                    "dcs_voter_without_data",
+                    "pooler_unreachable",
+                    "pooler_misdirected",
+                    "pooler_paused");
+
+    @Override
+    public List<Finding> run(ClusterFacts cluster) {
+        HealthFacts facts = cluster.facts();
+        List<Finding> found = new ArrayList<>();
+        for (MemberStatus member : facts.members()) {
+            MemberName name = member.name();
+            MemberReport report = facts.report(name);
+            if (isDrained(facts, name.value()) && !facts.isDistrusted(name)) {
+                found.add(drained(cluster, name.value(), report.problem() != null));
+            } else if (report.problem() != null) {
+                found.add(unanswered(cluster, member).about(name.value()));
+            } else if (facts.alarms(member).stream()
+                    .anyMatch(a -> a.is(UpgradeRecord.UNFINISHED))) {
+                found.addAll(heldBack(facts, member));
+            } else if (!HealthFacts.isRunning(report)) {
+                found.add(
+                        noteIf(
+                                (report.isBusy() || cluster.isSettling()) && !facts.isStuck(member),
+                                down(cluster, name, report)));
+            }
+            report.alarms().stream()
+                    .filter(MembersCheck::isPending)
+                    .map(note -> AlarmCode.note(note.code(), "").finding(note.message(), ""))
+                    .forEach(note -> found.add(note.about(name.value())));
+        }
+        for (String name : facts.missing()) {
+            if (isDrained(facts, name)) {
+                found.add(drained(cluster, name, true));
+                continue;
+            }
+            found.add(
+                    noteIf(
+                            cluster.activity() != null,
+                            HealthReasons.MISSING
+                                    .finding(
+                                            "is missing: its key has left the DCS",
+                                            "start it" + orRemove(cluster, name))
+                                    .about(name)));
+        }
+        if (cluster.voters() instanceof StoreServers.Listing.Seen(var all)) {
+            all.stream()
+                    .filter(voter -> !voter.heard())
+                    .forEach(voter -> found.add(noteIf(cluster.isSettling(), lost(facts, voter))));
+        }
+        return found;
+    }
+
+    private static boolean isPending(Alarm alarm) {
+        return alarm.isNote() && PENDING.contains(alarm.code());
+    }
+
+    /// A drained member can hold the leader key after a manual failover, and is needed then.
+    private static boolean isDrained(HealthFacts facts, String member) {
+        return MemberTags.drained(facts.settings().document()).stream()
+                .anyMatch(name ->
+                        name.value().equals(member) && !facts.view().leader().isHeldBy(name));
+    }
+
+    private static Finding drained(ClusterFacts cluster, String member, boolean away) {
+        return (away ? HealthReasons.AWAY : HealthReasons.DRAINED)
+                .finding(
+                        away ? "is drained and away" : "is drained",
+                        "when the work on its host is done, run "
+                                + cluster.command("undrain", member))
+                .about(member);
+    }
+
+    /// The standby that an upgrade holds back is stopped on purpose. Its note says so, until that
+    /// becomes an alarm of the member itself.
+    private static List<Finding> heldBack(HealthFacts facts, MemberStatus member) {
+        return facts.alarms(member).stream()
+                .filter(alarm -> alarm.is(UpgradeRecord.UNFINISHED) && alarm.isNote())
+                .map(note ->
+                        UpgradeRecord.UNFINISHED
+                                .finding(note.message(), note.remedy())
+                                .about(member.name().value())
+                                .as(note.severity()))
+                .toList();
+    }
+
+    private static Finding unanswered(ClusterFacts cluster, MemberStatus member) {
+        MemberName name = member.name();
+        String problem = cluster.facts().report(name).problem();
+        if (cluster.facts().isDistrusted(name)) {
+            return HealthReasons.NOT_CHECKED.finding(
+                    "not checked, because " + problem,
+                    "give the client the CA or the self-signed certificate in ctl.cacert, or correct the member's certificate");
+        }
+        return noteIf(
+                cluster.activity() != null && cluster.facts().view().leader().isHeldBy(name),
+                HealthReasons.UNREACHABLE.finding(
+                        "the REST API is unreachable: " + problem,
+                        // An agent publishes this state last when it is shut down.
+                        member.state().equals(PostgresState.STOPPED.text())
+                                ? "it was stopped; start its agent"
+                                        + orRemove(cluster, name.value())
+                                : "check that its agent is up, and check restapi.connect_address and its firewall"
+                                        + cluster.ifCutOff(name)));
+    }
+
+    private static String orRemove(ClusterFacts cluster, String member) {
+        return "; only if it is gone for good, remove it: "
+                + cluster.command("remove-member", member);
+    }
+
+    private static Finding lost(HealthFacts facts, StoreServers.Server voter) {
+        return HealthReasons.VOTER_LOST.finding(
+                "DCS server " + voter.address() + " is unreachable",
+                "start it, or check its firewall if it runs; only if it is gone for good, remove it: tamadactl remove-store-server %s %s"
+                        .formatted(
+                                Values.shellWord(voter.address()),
+                                Values.shellWord(facts.cluster())));
+    }
+
+    /// In a pause, the agent does not start a stopped server.
+    private static Finding down(ClusterFacts cluster, MemberName name, MemberReport report) {
+        String message = "PostgreSQL is in state '" + report.state() + "'";
+        if (!cluster.facts().settings().paused()
+                || !List.of("stopped", "crashed").contains(report.state())) {
+            return cluster.seeJournal(name, HealthReasons.DOWN, message);
+        }
+        String remedy =
+                "start it with %s, or end the pause with %s"
+                        .formatted(cluster.command("restart", name), cluster.command("resume"));
+        return HealthReasons.DOWN.finding(message, remedy).about(name.value());
+    }
+}

@@ -1,0 +1,180 @@
+package io.tamada.operations.health;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.operations.protocol.MemberObservations.Rehearsed;
+import io.tamada.operations.protocol.Rehearsal;
+import io.tamada.operations.protocol.Rehearsal.Route;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The rehearsals that the members report. A failure counts only if its target is seen to run;
+/// otherwise that is the reason.
+public final class RehearsedRoutes {
+    public static final AlarmCode REQUEST_FAILS =
+            AlarmCode.critical("peer_request_failed", "A rehearsal has failed");
+    public static final AlarmCode ADDRESS_UNUSABLE =
+            AlarmCode.critical("connect_address_unusable", "A rehearsal has failed");
+    static final AlarmCode REWIND_REFUSED =
+            AlarmCode.warning("rewind_login_refused", "A rehearsal has failed");
+
+    record Entry(MemberName from, MemberName to, Route route, Rehearsal outcome) {
+        AlarmCode code() {
+            if (!route.isLogin()) {
+                return REQUEST_FAILS;
+            }
+            if (outcome.result() != Rehearsal.Result.REFUSED) {
+                return ADDRESS_UNUSABLE;
+            }
+            return route == Route.REWIND ? REWIND_REFUSED : AlarmCode.REPLICATION_LOGIN_REFUSED;
+        }
+
+        String sentence() {
+            String action =
+                    switch (route) {
+                        case STATUS -> "ask " + to + " for its WAL position";
+                        case FAILSAFE -> "ask " + to + " for its vote or its failsafe consent";
+                        case REPLICATION -> "open a replication connection to " + to;
+                        case REWIND -> "log in to " + to + " for pg_rewind";
+                    };
+            return from + " cannot " + action + ": " + outcome.error();
+        }
+    }
+
+    private final HealthFacts facts;
+    private final List<Entry> failed = new ArrayList<>();
+    private final List<Entry> pending = new ArrayList<>();
+
+    /// The successes from before the last reload of their target.
+    private final List<Entry> outdated = new ArrayList<>();
+
+    /// The members that report no rehearsals.
+    private final List<MemberName> unobserved = new ArrayList<>();
+
+    public RehearsedRoutes(HealthFacts facts) {
+        this.facts = facts;
+        Set<MemberName> members = facts.view().members().keySet();
+        for (MemberName from : members) {
+            Map<String, Map<Route, Rehearsed>> all = facts.report(from).observed().rehearsals();
+            if (all != null) {
+                members.stream()
+                        .filter(to -> !to.equals(from) && facts.report(to).problem() == null)
+                        .forEach(to -> read(from, to, all.get(to.value())));
+            } else {
+                unobserved.add(from);
+            }
+        }
+    }
+
+    private void read(MemberName from, MemberName to, @Nullable Map<Route, Rehearsed> routes) {
+        if (routes == null) {
+            pending.add(new Entry(from, to, Route.STATUS, Rehearsal.PENDING));
+            return;
+        }
+        String configuredAt = facts.report(to).observed().configuredAt();
+        routes.forEach((route, tried) -> {
+            Entry entry = new Entry(from, to, route, tried.outcome());
+            if (entry.outcome().hasFailed()
+                    && (!route.isLogin() || HealthFacts.isRunning(facts.report(to)))) {
+                failed.add(entry);
+            } else if (entry.outcome().result() != Rehearsal.Result.OK) {
+                pending.add(entry);
+            } else if (tried.configuredAt() != null && !tried.configuredAt().equals(configuredAt)) {
+                outdated.add(entry);
+            }
+        });
+    }
+
+    public boolean fails(MemberName from, MemberName to, Route route) {
+        return failed.stream()
+                .anyMatch(e -> e.from().equals(from) && e.to().equals(to) && e.route() == route);
+    }
+
+    /// Whether a member has yet to try a request that it would send to another standby.
+    public boolean awaitsRequests(MemberName from) {
+        return pending.stream()
+                .anyMatch(e ->
+                        e.from().equals(from)
+                                && !e.route().isLogin()
+                                && !facts.view().leader().isHeldBy(e.to())
+                                && !fails(from, e.to(), Route.STATUS));
+    }
+
+    Claim claim() {
+        String id = "failover_rehearsed";
+        if (!failed.isEmpty()) {
+            return new Claim(id, false, failed.getFirst().sentence());
+        }
+        if (!unobserved.isEmpty()) {
+            return new Claim(id, null, unobserved.getFirst() + " reports no rehearsals");
+        }
+        if (!pending.isEmpty() || !outdated.isEmpty()) {
+            Entry first = (pending.isEmpty() ? outdated : pending).getFirst();
+            return new Claim(
+                    id,
+                    null,
+                    "%s has no current result for %s with %s"
+                            .formatted(first.from(), first.route().code(), first.to()));
+        }
+        return new Claim(
+                id, true, "every member has tried its requests and logins with the others");
+    }
+
+    /// Returns one finding for each member and code, however many routes share the mistake.
+    static List<Finding> findings(ClusterFacts cluster) {
+        RehearsedRoutes routes = new RehearsedRoutes(cluster.facts());
+        Map<List<?>, Finding> found = new LinkedHashMap<>();
+        for (Entry entry : routes.failed) {
+            String culprit = routes.culprit(entry).value();
+            found.putIfAbsent(
+                    List.of(culprit, entry.code()),
+                    entry.code().finding(entry.sentence(), remedy(cluster, entry)).about(culprit));
+        }
+        return List.copyOf(found.values());
+    }
+
+    /// One mistake breaks all routes of one member.
+    private MemberName culprit(Entry entry) {
+        long order = failuresOf(entry.from(), entry.code()) - failuresOf(entry.to(), entry.code());
+        if (order == 0 && fails(entry.to(), entry.from(), entry.route())) {
+            order = entry.from().compareTo(entry.to());
+        }
+        return order > 0 || (order == 0 && entry.outcome().result() == Rehearsal.Result.REFUSED)
+                ? entry.from()
+                : entry.to();
+    }
+
+    private long failuresOf(MemberName member, AlarmCode code) {
+        return failed.stream()
+                .filter(e ->
+                        e.code().equals(code) && (e.from().equals(member) || e.to().equals(member)))
+                .count();
+    }
+
+    private static String remedy(ClusterFacts cluster, Entry entry) {
+        if (entry.code().equals(ADDRESS_UNUSABLE)) {
+            MemberStatus target = Objects.requireNonNull(cluster.facts().view().member(entry.to()));
+            return "check postgresql.connect_address (%s), postgresql.listen and the firewall of %s%s"
+                    .formatted(
+                            Objects.toString(target.connUrl(), "not set")
+                                    .replaceAll("^\\w+://(.*@)?|/.*", ""),
+                            entry.to(),
+                            cluster.ifCutOff(entry.to()));
+        }
+        String check =
+                entry.route().isLogin()
+                        ? "correct postgresql.authentication.%s on %s, pg_hba on %s, or the role"
+                                .formatted(entry.route().code(), entry.from(), entry.to())
+                        : entry.outcome().result() == Rehearsal.Result.REFUSED
+                                ? "compare restapi.authentication, restapi.allowlist and the ctl section of both members"
+                                : "check restapi.connect_address, the TLS settings in restapi and ctl, and the firewalls of both members";
+        return check + ", then reload the agent";
+    }
+}

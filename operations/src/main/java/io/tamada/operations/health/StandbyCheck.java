@@ -1,0 +1,138 @@
+package io.tamada.operations.health;
+
+import static io.tamada.operations.health.ClusterFacts.noteIf;
+
+import io.tamada.dcs.health.MemberReport;
+import io.tamada.ha.health.Objection;
+import io.tamada.ha.health.internal.Eligibility;
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
+import io.tamada.ha.model.MemberName;
+import io.tamada.ha.model.MemberStatus;
+import io.tamada.ha.model.PeerAnswer.Answered;
+import io.tamada.ha.model.Timeline;
+import io.tamada.operations.protocol.MemberObservations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Every standby follows the leader, and could do its job after a promotion.
+final class StandbyCheck implements ClusterCheck {
+
+    /// Something that the leader does, and that its successor must do too.
+    private record Duty(
+            Function<MemberObservations, @Nullable Boolean> done, String what, String settings) {}
+
+    private static final List<Duty> DUTIES =
+            List.of(
+                    new Duty(
+                            MemberObservations::archives,
+                            "archive WAL",
+                            "archive_mode and archive_command"),
+                    new Duty(MemberObservations::offersTls, "offer TLS", "ssl"),
+                    new Duty(
+                            MemberObservations::acceptsWrites,
+                            "accept writes",
+                            "default_transaction_read_only"));
+
+    @Override
+    public List<Finding> run(ClusterFacts cluster) {
+        HealthFacts facts = cluster.facts();
+        MemberName leader = facts.serving();
+        List<Finding> found = new ArrayList<>();
+        for (MemberStatus member : facts.members()) {
+            MemberName name = member.name();
+            MemberReport report = facts.report(name);
+            if (!HealthFacts.isRunning(report) || !(report.answer() instanceof Answered answer)) {
+                continue;
+            }
+            Objection obstacle =
+                    facts.eligibility().first(name, answer, Set.of(Objection.Reason.OBSTACLE));
+            if (obstacle != null) {
+                boolean temporary =
+                        report.hasStartedWithin(ClusterFacts.SETTLING) && !facts.isStuck(member);
+                found.add(
+                        noteIf(
+                                temporary,
+                                cluster.seeJournal(
+                                        name, HealthReasons.NOT_PROMOTABLE, obstacle.sentence())));
+            }
+            if (leader == null || !answer.inRecovery()) {
+                continue;
+            }
+            boolean temporary = cluster.isSettling(name) && !facts.isStuck(member);
+            replication(cluster, member, answer, leader)
+                    .forEach(each -> found.add(noteIf(temporary, each)));
+            differences(report, leader, facts.report(leader))
+                    .forEach(each -> found.add(each.about(name.value())));
+        }
+        return found;
+    }
+
+    private static List<Finding> replication(
+            ClusterFacts cluster, MemberStatus member, Answered answer, MemberName leader) {
+        HealthFacts facts = cluster.facts();
+        MemberName name = member.name();
+        if (name.equals(leader)) {
+            // A standby leader may live on the archive.
+            return member.replicationState() != null
+                    ? List.of()
+                    : List.of(
+                            cluster.seeJournal(
+                                    name,
+                                    HealthReasons.NOT_REPLICATING,
+                                    "replication from the source cluster is broken"));
+        }
+        List<Finding> found = new ArrayList<>();
+        // The member's own alarm has the cause.
+        if (!Eligibility.receivesWal(member)
+                && !facts.raises(member, AlarmCode.STANDBY_WITHOUT_WAL)) {
+            found.add(cluster.seeJournal(name, HealthReasons.NOT_REPLICATING, "no WAL arrives"));
+        }
+        Timeline wanted = facts.report(leader).answer() instanceof Answered a ? a.timeline() : null;
+        if (wanted != null && answer.timeline() != null && !wanted.equals(answer.timeline())) {
+            String message =
+                    "on timeline %s, but the leader is on timeline %s"
+                            .formatted(answer.timeline(), wanted);
+            found.add(cluster.seeJournal(name, HealthReasons.OTHER_TIMELINE, message));
+        }
+        Objection lag = HealthFacts.lag(facts.view(), facts.settings(), name, answer);
+        if (lag != null && !answer.tags().noFailover()) {
+            found.add(
+                    HealthReasons.LAGGING
+                            .finding(lag.sentence(), "check its disk and network throughput")
+                            .about(name.value()));
+        }
+        return List.copyOf(found);
+    }
+
+    private static List<Finding> differences(
+            MemberReport own, MemberName leader, MemberReport leaders) {
+        List<Finding> found = new ArrayList<>();
+        for (Duty duty : DUTIES) {
+            if (!own.tags().noFailover()
+                    && Boolean.TRUE.equals(duty.done().apply(leaders.observed()))
+                    && Boolean.FALSE.equals(duty.done().apply(own.observed()))) {
+                found.add(
+                        HealthReasons.LACKS_SETTING.finding(
+                                "would not %s after a promotion, as %s does"
+                                        .formatted(duty.what(), leader),
+                                "compare " + duty.settings() + " on both, also in included files"));
+            }
+        }
+        // Where PostgreSQL has recorded a version, each member compares its own with that.
+        if (Shortcomings.hasOtherLibc(own, leaders)) {
+            found.add(
+                    AlarmCode.COLLATION_DIFFERS.finding(
+                            "has %s, but %s has %s, so it may sort text differently than the indexes do"
+                                    .formatted(
+                                            own.observed().libcVersion(),
+                                            leader,
+                                            leaders.observed().libcVersion()),
+                            "give all hosts the same C library; if it is a new one, rebuild the indexes on text"));
+        }
+        return found;
+    }
+}

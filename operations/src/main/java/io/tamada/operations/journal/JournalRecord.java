@@ -1,0 +1,162 @@
+package io.tamada.operations.journal;
+
+import io.tamada.dcs.Json;
+import io.tamada.dcs.JsonException;
+import io.tamada.dcs.internal.Timestamps;
+import io.tamada.ha.JournalEntry;
+import io.tamada.ha.policy.ElectionFacts;
+import io.tamada.ha.policy.Rule;
+import io.tamada.ha.port.internal.ServerAction;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/// An entry of a member's decision journal, as returned by `GET /journal`.
+///
+/// @param rule the rule ID. Unlike the decision text, it is the same in all versions.
+/// @param seen a digest of the observed state
+/// @param because the alternatives that were considered and rejected
+/// @param times the number of consecutive HA cycles with this decision
+/// @param facts the codes of [ElectionFacts] or [ServerAction#FACTS]
+public record JournalRecord(
+        Instant at,
+        String member,
+        long sequence,
+        String decision,
+        String rule,
+        String seen,
+        List<String> because,
+        String outcome,
+        long times,
+        Map<String, String> facts) {
+
+    /// Oldest first.
+    public static final Comparator<JournalRecord> ORDER =
+            Comparator.comparing(JournalRecord::at)
+                    .thenComparing(JournalRecord::member)
+                    .thenComparingLong(JournalRecord::sequence);
+
+    /// Housekeeping and intermediate steps, which do not explain the state of a member.
+    private static final Set<Rule> ROUTINE =
+            Set.of(
+                    Rule.GUARD,
+                    Rule.GUARD_OFF_IN_PAUSE,
+                    Rule.PUBLISH_STATUS,
+                    Rule.SYNC_SLOTS,
+                    Rule.PROVE_LOGICAL_SLOTS,
+                    Rule.ASK_PEERS,
+                    Rule.ASK_SUCCESSORS,
+                    Rule.ASK_CANDIDATE,
+                    Rule.ASK_CONSENT,
+                    Rule.ASK_VOTES);
+
+    /// What release 0.6.0 wrote among the reasons, in the place of codes.
+    private static final String STORED_SHUTDOWN = " was the leader and has shut down";
+
+    private static final String STORED_SWITCHOVER = "a switchover was requested";
+
+    public JournalRecord {
+        because = List.copyOf(because);
+        facts = facts.isEmpty() ? storedFacts(because) : Map.copyOf(facts);
+    }
+
+    private static Map<String, String> storedFacts(List<String> because) {
+        for (String line : because) {
+            if (line.endsWith(STORED_SHUTDOWN)) {
+                return Map.of(
+                        ElectionFacts.CAUSE,
+                        ElectionFacts.SHUTDOWN,
+                        ElectionFacts.FORMER_LEADER,
+                        line.replace(STORED_SHUTDOWN, ""));
+            }
+        }
+        return because.contains(STORED_SWITCHOVER)
+                ? Map.of(ElectionFacts.CAUSE, ElectionFacts.SWITCHOVER)
+                : Map.of();
+    }
+
+    public static JournalRecord of(String member, JournalEntry entry) {
+        return new JournalRecord(
+                entry.at(),
+                member,
+                entry.sequence(),
+                entry.decision(),
+                entry.rule(),
+                entry.seen(),
+                entry.because(),
+                entry.outcome(),
+                entry.times(),
+                entry.facts());
+    }
+
+    public boolean isRoutine() {
+        return isAnyOf(ROUTINE);
+    }
+
+    /// Whether it records a drop, kill or deletion, and not a decision.
+    public boolean isAction() {
+        return facts.entrySet().containsAll(ServerAction.FACTS.entrySet());
+    }
+
+    boolean is(Rule other) {
+        return rule.equals(other.label());
+    }
+
+    boolean isAnyOf(Set<Rule> rules) {
+        return rules.stream().anyMatch(this::is);
+    }
+
+    /// Parses a list of entries, bare or under the key `entries`. Invalid entries are skipped.
+    ///
+    /// @throws JsonException if there is no such list
+    public static List<JournalRecord> parse(String member, String body) {
+        Object json = Json.parse(body);
+        Object list = json instanceof Map<?, ?> map ? map.get("entries") : json;
+        if (!(list instanceof List<?> items)) {
+            throw new JsonException("JSON: expected a list, found " + Json.kind(list));
+        }
+        List<JournalRecord> result = new ArrayList<>();
+        for (Object item : items) {
+            if (item instanceof Map<?, ?> entry) {
+                Timestamps.parse(text(entry, "at"))
+                        .ifPresent(at -> result.add(of(member, at, entry)));
+            }
+        }
+        return result;
+    }
+
+    private static JournalRecord of(String member, Instant at, Map<?, ?> entry) {
+        List<String> because =
+                entry.get("because") instanceof List<?> list
+                        ? list.stream().filter(Objects::nonNull).map(Object::toString).toList()
+                        : List.of();
+        Map<String, String> facts = new HashMap<>();
+        if (entry.get("facts") instanceof Map<?, ?> stored) {
+            stored.forEach((key, value) -> facts.put(String.valueOf(key), String.valueOf(value)));
+        }
+        return new JournalRecord(
+                at,
+                member,
+                number(entry, "sequence", 0),
+                text(entry, "decision"),
+                text(entry, "rule"),
+                text(entry, "seen"),
+                because,
+                text(entry, "outcome"),
+                number(entry, "times", 1),
+                facts);
+    }
+
+    private static String text(Map<?, ?> entry, String key) {
+        return Objects.toString(entry.get(key), "").strip();
+    }
+
+    private static long number(Map<?, ?> entry, String key, long defaultValue) {
+        return entry.get(key) instanceof Number n ? n.longValue() : defaultValue;
+    }
+}

@@ -1,0 +1,146 @@
+package io.tamada.operations.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Adds the REST password to the requests that need it.
+///
+/// A published address does not prove who listens there: after a host is lost, any service can get
+/// it. The password therefore goes only to a server that TLS has verified, or that has identified
+/// itself in the response just before. That costs one round trip, and is never remembered.
+public final class MemberLogin {
+
+    /// Without the password, this read succeeds and leaves out the values.
+    private static final String HISTORY = "/config-history";
+
+    private final @Nullable String authorization;
+    private final boolean verifiesTls;
+
+    /// Sends one request.
+    public interface Line {
+        CompletableFuture<HttpResponse<String>> send(HttpRequest request);
+    }
+
+    /// A read whose response can identify a Patroni member, which ignores the recipient header.
+    ///
+    /// @param identifies tests the body of the response
+    public record Question(String path, Predicate<String> identifies) {}
+
+    /// The request was not executed, because the server may be someone else.
+    public static final class Unidentified extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        public Unidentified(String message) {
+            super(message);
+        }
+    }
+
+    /// @param credentials `user:password`; null for none
+    /// @param verifiesTls whether a TLS handshake verifies the server's CA and its host name
+    public MemberLogin(@Nullable String credentials, boolean verifiesTls) {
+        this.authorization = credentials == null ? null : header(credentials);
+        this.verifiesTls = verifiesTls;
+    }
+
+    /// Returns the value of the `Authorization` header for `user:password`.
+    public static String header(String credentials) {
+        return "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8));
+    }
+
+    /// Sends a request. A read gets the password only after the server has demanded it. Fails with
+    /// [Unidentified] if the password is needed and must not be sent.
+    ///
+    /// @param first asked before the server's status
+    public CompletableFuture<HttpResponse<String>> send(
+            HttpRequest request, MemberIdentity wanted, Line line, List<Question> first) {
+        if (authorization == null) {
+            return line.send(request);
+        }
+        HttpRequest authorized =
+                HttpRequest.newBuilder(request, (_, _) -> true)
+                        .header("Authorization", authorization)
+                        .build();
+        List<Question> questions =
+                Stream.concat(first.stream(), Stream.of(status(wanted))).toList();
+        if (!request.method().equals("GET") || request.uri().getPath().equals(HISTORY)) {
+            return afterIdentification(authorized, wanted, line, questions);
+        }
+        return line.send(request)
+                .thenCompose(response -> {
+                    if (response.statusCode() != 401) {
+                        return completedFuture(response);
+                    }
+                    return confirms(response, wanted)
+                            ? line.send(authorized)
+                            : afterIdentification(authorized, wanted, line, questions);
+                });
+    }
+
+    private static Question status(MemberIdentity wanted) {
+        return new Question(
+                "/patroni?cached=true",
+                body -> {
+                    MemberIdentity found = MemberIdentity.ofStatus(body);
+                    return !found.scope().isEmpty() && !found.contradicts(wanted);
+                });
+    }
+
+    private CompletableFuture<HttpResponse<String>> afterIdentification(
+            HttpRequest authorized, MemberIdentity wanted, Line line, List<Question> questions) {
+        if (verifiesTls && authorized.uri().getScheme().equalsIgnoreCase("https")) {
+            return line.send(authorized);
+        }
+        Question question = questions.getFirst();
+        HttpRequest asking =
+                HttpRequest.newBuilder(authorized, (name, _) -> name.equalsIgnoreCase("User-Agent"))
+                        .uri(authorized.uri().resolve(question.path()))
+                        .header(MemberIdentity.HEADER, wanted.header())
+                        .GET()
+                        .build();
+        return line.send(asking)
+                .thenCompose(response -> {
+                    if (confirms(response, wanted) || question.identifies().test(response.body())) {
+                        return line.send(authorized);
+                    }
+                    return questions.size() > 1
+                            ? afterIdentification(
+                                    authorized,
+                                    wanted,
+                                    line,
+                                    questions.subList(1, questions.size()))
+                            : failedFuture(unidentified(response, wanted));
+                });
+    }
+
+    /// Whether the server says that it is the recipient. A member does so with any status, so also
+    /// while it demands a password.
+    public static boolean confirms(HttpResponse<String> response, MemberIdentity wanted) {
+        return response.statusCode() != MemberIdentity.MISDIRECTED
+                && response.request()
+                        .headers()
+                        .allValues(MemberIdentity.HEADER)
+                        .contains(wanted.header())
+                && response.headers()
+                        .allValues(MemberIdentity.HEADER)
+                        .contains(MemberIdentity.CHECKED);
+    }
+
+    private static Unidentified unidentified(HttpResponse<String> response, MemberIdentity wanted) {
+        return new Unidentified(
+                response.statusCode() == MemberIdentity.MISDIRECTED
+                                || MemberIdentity.ofStatus(response.body()).contradicts(wanted)
+                        ? wanted.misdirected()
+                        : "the server at %s did not identify itself as the member (status %d), so it was not sent the password"
+                                .formatted(response.uri().getAuthority(), response.statusCode()));
+    }
+}

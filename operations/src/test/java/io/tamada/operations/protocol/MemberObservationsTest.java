@@ -1,0 +1,46 @@
+package io.tamada.operations.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tamada.dcs.Json;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// Members of different releases read each other's evidence.
+class MemberObservationsTest {
+
+    @Test
+    void everyFieldKeepsItsNameAndForm() {
+        String text =
+                """
+                {"access_version":"7","archives":true,"asynchronous_commit":[],\
+                "checked":["synchronous_commit"],"configured_at":"now","dcs_voter":false,\
+                "lasting_replay_seconds":0,"offers_tls":false,"recovery_min_apply_delay":"1h",\
+                "rehearsals":{"b":{"rewind":{"error":"no","result":"refused"},\
+                "status":{"configured_at":"then","result":"ok"}}},"replay_seconds":90,\
+                "stalled_standbys":["c"],"synchronous_commit":"on",\
+                "transitional_settings":"raft.password","upgrade_check":"initdb"}\
+                """;
+        MemberObservations read = MemberObservations.parse(Json.parseObject(text));
+        assertThat(read.backlog()).isEqualTo(new MemberObservations.Backlog(90, 0));
+        assertThat(read.toBuilder().build()).isEqualTo(read);
+        assertThat(Json.compact(read.document())).isEqualTo(text);
+    }
+
+    @Test
+    void anInvalidOrUnknownFieldIsNoEvidence() {
+        assertThat(
+                        MemberObservations.parse(
+                                Map.of(
+                                        "archives",
+                                        "yes",
+                                        "checked",
+                                        1,
+                                        "rehearsals",
+                                        "all",
+                                        "later",
+                                        true)))
+                .isEqualTo(MemberObservations.NONE);
+        assertThat(MemberObservations.NONE.document()).isEmpty();
+    }
+}
