@@ -159,7 +159,7 @@ final class LeaderLease {
         return store.put(KEY, self.value(), Precondition.at(from), to, by);
     }
 
-    /// Whether a key of this session continues the lease that was granted to the other.
+    /// Whether a leader key that `session` owns still represents the lease that was granted to the session `granted`.
     private boolean mayOwn(@Nullable String session, String granted) {
         return session != null && (session.equals(granted) || destinations.containsKey(session));
     }
@@ -225,7 +225,7 @@ final class LeaderLease {
         if (fresh instanceof SessionResult.Granted(Session session)) {
             return reclaim(held.holder(), session, held.session(), by);
         }
-        // The refusal of a new session says nothing about the one that owns the key.
+        // The DCS refused to open a new session, but the old session may still own the key.
         return fresh instanceof SessionResult.Lost(String reason) && !isGone(held, by)
                 ? new LeaseResult.Unknown(reason)
                 : failed(fresh);

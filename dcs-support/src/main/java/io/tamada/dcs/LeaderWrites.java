@@ -14,15 +14,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Overwrites the keys in which a leader leaves its state for the next election.
+/// Overwrites `status` and `history`, the keys in which a leader stores its state for the next election.
 ///
-/// A request that has timed out can arrive much later, and would then erase a later leader's
-/// position and its reserved timeline. Each request therefore names the revision that this client
-/// saw last. If that is outdated, the key is read and written again until the deadline, so the last
-/// caller still wins, unless it has lost the leader key in the meantime. Its state would also hide
-/// that the other keys were restored from a backup.
+/// A request that has timed out can arrive much later, and would then erase a later leader's position and its reserved timeline. Each write is therefore conditional on the revision that this client saw last. If that revision is outdated, the key is read and written again until the deadline, so the last caller still wins. A client that has lost the leader key does not retry: its write could erase its successor's state, or hide that the other keys were restored from a backup.
 ///
-/// [KeyValueDcs] uses this class. So does a backend that stores keys without it.
+/// [KeyValueDcs] uses this class, and so does a backend that is not built on [KeyValueDcs].
 public final class LeaderWrites {
 
     /// Reads all keys of the cluster, like [KeyValueStore#range].
@@ -56,9 +52,9 @@ public final class LeaderWrites {
         return when instanceof Precondition.Whatever && KEYS.contains(key);
     }
 
-    /// Takes note that this client has acquired the leader key, or is about to release it.
+    /// Records that this client has acquired the leader key, or is about to release it.
     ///
-    /// @param member for which it has acquired the key; null for a release
+    /// @param member the member for which the key was acquired; null for a release
     public void leadsAs(@Nullable MemberName member) {
         holder = member;
     }
@@ -71,7 +67,7 @@ public final class LeaderWrites {
                         .noneMatch(entry -> member.equals(ClusterCodec.name(entry.value())));
     }
 
-    /// Takes note of the result of a read. A leader that has lost its key learns no revision.
+    /// Records the revisions from a read, unless this client was the leader and has lost the key.
     public void seen(List<Entry> entries) {
         if (hasLostKey(entries)) {
             return;

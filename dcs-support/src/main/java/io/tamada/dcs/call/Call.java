@@ -23,13 +23,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// One call of [ServerCalls]. The caller's thread starts the attempts and judges their outcomes.
+/// One call of [ServerCalls]. The caller's thread starts the attempts and evaluates their outcomes.
 ///
-/// At most two attempts wait for a server at a time. Those that are overtaken run to their end, so
-/// that their connections are ready, or known to be dead, when they are needed.
+/// At most two attempts wait for one server at a time. An attempt is not cancelled when another one succeeds first, so that its connection is ready, or known to be dead, when it is next needed.
 final class Call<S, R> {
 
-    /// Attempts wait on real sockets, whichever clock the deadline has.
+    /// Attempts wait on real sockets, so they use the system clock even if the deadline uses another.
     private static final TimeSource TIME = new SystemTime.Brief();
 
     private static final String NOT_SENT = "deadline expired before the request was sent";
@@ -37,7 +36,7 @@ final class Call<S, R> {
     private static final long PAUSE_MIN = Duration.ofMillis(100).toNanos();
     private static final long HEAD_START_MIN = Duration.ofMillis(300).toNanos();
 
-    /// How often a waiting call looks for new addresses, and whether its client was closed.
+    /// How often a waiting call checks for new server addresses, and whether its client was closed.
     private static final long LOOK_EVERY = Duration.ofMillis(250).toNanos();
 
     private final ServerCalls.Servers<S> servers;
@@ -54,17 +53,17 @@ final class Call<S, R> {
     private final BlockingQueue<Attempt> finished = new LinkedBlockingQueue<>();
     private final Map<S, History> histories = new HashMap<>();
 
-    /// The end of the latest attempt's head start.
+    /// When the next attempt may start. Until then, the latest attempt runs alone.
     private long nextAt = startedAt;
 
     private @Nullable R error;
     private String problem = "";
 
-    // The threads of the attempts use these two, under this object's lock.
+    // The attempts' threads also use these two fields, under this object's lock.
     private int copies;
     private boolean over;
 
-    /// What this call has experienced with a server.
+    /// The number of this call's attempts on one server, and the backoff before the next.
     private static final class History {
         int attempts;
         long pause = PAUSE_MIN;
@@ -155,8 +154,7 @@ final class Call<S, R> {
         return true;
     }
 
-    /// A server that is still waited for gets a second request only when the first may have gone
-    /// into a dead connection.
+    /// Returns the earliest time for another request to a server. While a request is pending, a second is sent only if the first may have gone into a dead connection.
     private long readyAt(S server) {
         List<Attempt> waiting = waitingFor(server);
         long notBefore = history(server).notBefore;
@@ -187,7 +185,9 @@ final class Call<S, R> {
         });
     }
 
-    /// @return null if the call goes on
+    /// Evaluates a finished attempt.
+    ///
+    /// @return the result of the call; null if the call continues
     private @Nullable Result<R> judge(Attempt attempt) throws InterruptedException {
         running.remove(attempt);
         Outcome<R> outcome = attempt.outcome();
@@ -222,8 +222,7 @@ final class Call<S, R> {
         } else if (outcome.pause().isPositive()) {
             history.notBefore = now + outcome.pause().toNanos();
         } else if (history.attempts > 1 || outcome.response() != null) {
-            // Only a first attempt without a response is repeated at once: it may merely have found
-            // its connection closed.
+            // A first attempt that got no response is repeated at once, because its connection may merely have been closed. Every other failure is followed by a pause.
             history.notBefore = now + history.pause;
             history.pause = Math.min(2 * history.pause, pauseMax);
         }
@@ -231,7 +230,7 @@ final class Call<S, R> {
 
     private Result<R> giveUp() {
         finish();
-        // The next call must not start before the attempts' own threads have noticed the deadline.
+        // Record the timeouts now, because the next call may start before the attempts' own threads notice the deadline.
         running.forEach(Attempt::timedOut);
         if (running.isEmpty()) {
             return result(error, problem.isEmpty() ? NOT_SENT : problem);

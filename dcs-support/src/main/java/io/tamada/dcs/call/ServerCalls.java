@@ -7,12 +7,9 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
-/// Makes each call to whichever server answers it. Thread-safe.
+/// Sends each call to the servers of a DCS until one of them responds. Thread-safe.
 ///
-/// Every attempt has the call's whole deadline. Dividing it among the servers would fail a call
-/// whenever all of them are slower than their part. While an attempt is late, the next server is
-/// tried too, and the first answer is used. A call that is not repeatable is sent again only after
-/// a server has certainly not applied it.
+/// Every attempt may use the call's whole timeout. Dividing the timeout among the servers would fail a call whenever each of them is slower than its share. When an attempt is overdue, the next server is tried in parallel, and the first response is used. A call that is not idempotent is sent again only if it is certain that no server has applied it.
 public final class ServerCalls<S> implements AutoCloseable {
 
     private final Servers<S> servers;
@@ -31,7 +28,7 @@ public final class ServerCalls<S> implements AutoCloseable {
         /// Makes later requests use a new connection. Requests in progress must go on.
         void reconnect(S server);
 
-        /// Called, possibly often, while a call has tried all servers without an answer.
+        /// Called when a call has tried all servers without success. One call may do this many times.
         default void exhausted() {}
 
         /// Returns the problem to report while there are no servers.
@@ -51,10 +48,9 @@ public final class ServerCalls<S> implements AutoCloseable {
         Outcome<R> send(S server, Permit permit) throws InterruptedException;
     }
 
-    /// Separates connecting, which any number of attempts may do, from sending.
+    /// Grants an attempt the permission to send its request. Any number of attempts may connect without it.
     public interface Permit {
-        /// Must be called before the request is sent, and is best called once connected. An attempt
-        /// that is answered without it tells nothing about the server.
+        /// Must be called before the request is sent, and is best called once connected. If an attempt succeeds without calling this, its server does not become the preferred one.
         ///
         /// @return false if the request must not be sent; the attempt's outcome is then ignored
         boolean take();

@@ -77,8 +77,7 @@ public final class ClusterDecoder {
     private static Decoded decoded(KeyValueStore.Entry entry) {
         List<String> problems = new ArrayList<>();
         DcsKey key = KeyPaths.parse(entry.key());
-        // Settings, addresses and requests are then ignored. The other keys only hold promotions
-        // back, which a garbled name does better than a missing key.
+        // Garbled `config`, member and `failover` keys are ignored below. The other keys are still decoded: they can only prevent a promotion, and a garbled name does that better than a missing key.
         if (key != null && Input.isGarbled(entry.value())) {
             problems.add(entry.key() + ": not valid UTF-8");
         }

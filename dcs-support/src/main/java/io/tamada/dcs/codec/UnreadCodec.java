@@ -9,20 +9,20 @@ import io.tamada.ha.model.ConfigDocument;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Picks the few settings out of an [UnreadConfig], and skips the rest without holding it.
+/// Extracts the few settings of an [UnreadConfig] from a `config` key that cannot be parsed as a whole. The rest of the document is skipped, and is not kept in memory.
 final class UnreadCodec {
 
     private static final int VALUES_MAX = 1000;
 
     private UnreadCodec() {}
 
-    /// Returns null for a text that is no JSON object, which the leader replaces.
+    /// Returns the settings; null if the text is not a JSON object, in which case the leader replaces the key.
     static @Nullable ConfigDocument decode(String text) {
         try {
             String excerpt = JsonExcerpt.fields(text, UnreadConfig.SETTINGS);
             return ConfigDocument.of(Json.parseObject(excerpt, VALUES_MAX));
         } catch (IOException | JsonException _) {
-            // A limit may have ended the search before it could tell.
+            // A very long text may be valid JSON on which the parser hit a limit, so it must not be replaced.
             return text.length() > Input.KEY_VALUES_MAX ? ConfigDocument.EMPTY : null;
         }
     }

@@ -89,7 +89,7 @@ public final class HostAddresses {
         try {
             found = List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException _) {
-            // Java does not tell a deleted name from a failed name server.
+            // Keep the known addresses, because Java does not distinguish a deleted name from a failed name server.
         } finally {
             ended(name, found);
         }

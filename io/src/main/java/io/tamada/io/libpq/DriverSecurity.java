@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Gives a login of the JDBC driver the security settings that libpq would use. For a server on
 /// another host, first ask [LibpqEnvironment#beyondDriver].
 public final class DriverSecurity {
-    /// The other settings have the same name in both, or are read by [PemSocketFactory].
+    /// The driver's names for libpq's settings. The other settings have the same name in both, or are read by [PemSocketFactory].
     private static final Map<String, String> DRIVER_NAMES =
             Map.of(
                     "gssencmode", "gssEncMode",
@@ -41,7 +41,7 @@ public final class DriverSecurity {
             }
         }
         Map<String, String> settings = environment.complete(own);
-        // Neither restricts a login that the driver can make, and each could prevent it.
+        // Drop these two settings. They do not make a login of the driver any safer, and each could make it fail.
         settings.remove("gssencmode");
         settings.remove("sslnegotiation");
         settings.computeIfPresent("require_auth", (_, methods) -> withoutOauth(methods));
@@ -67,7 +67,7 @@ public final class DriverSecurity {
         return login;
     }
 
-    /// The driver rejects the name of this method, which it never uses.
+    /// Removes `oauth` from `require_auth`. The driver never uses that method, and rejects its name.
     private static @Nullable String withoutOauth(String methods) {
         if (methods.equals("oauth")) {
             return methods;

@@ -130,7 +130,7 @@ public final class PemSocketFactory extends WrappedFactory {
         return Path.of(login.getProperty(option, ""));
     }
 
-    /// Without a file, an error names libpq's default.
+    /// Returns the configured file, or else libpq's default, so that an error names that path.
     private static Path file(Properties login, String option, String defaultName) {
         return login.getProperty(option, "").isEmpty()
                 ? LibpqEnvironment.ofProcess().inHome(".postgresql/" + defaultName)

@@ -14,7 +14,9 @@ public enum NameCheck {
     /// The Common Name is never used.
     ALTERNATIVE_NAME;
 
-    /// @param trust makes Java's checks
+    /// Adds this check to a trust manager.
+    ///
+    /// @param trust the trust manager that makes Java's default checks
     X509ExtendedTrustManager applyTo(X509ExtendedTrustManager trust) {
         return switch (this) {
             case NONE -> TlsManagers.lenient(trust);

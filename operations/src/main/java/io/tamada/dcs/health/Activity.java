@@ -14,7 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How a cluster that has no serving leader is getting one by itself.
+/// Describes how a cluster without a running leader is recovering by itself.
 ///
 /// @param title `starting`, `restarting`, `switching over` or `failing over`
 /// @param message what happens next, in whole sentences
@@ -23,7 +23,7 @@ public record Activity(String title, String message) {
     private static final String FAILING_OVER = "failing over";
     private static final String WAIT = " No action is needed.";
 
-    /// Returns null if a leader serves or may serve, and if waiting will not bring one.
+    /// Returns the current activity; null if a leader is running or may be running, or if the cluster will not get one without help.
     static @Nullable Activity of(HealthFacts facts, FailoverOutlook failover) {
         ClusterView view = facts.view();
         if (facts.serving() == null && !facts.dcsReachable() && awaitsDcs(facts)) {
@@ -56,7 +56,7 @@ public record Activity(String title, String message) {
         if (!failover.isPossible() || (view.leaderName() != null && !isLeaseExpiring(facts))) {
             return null;
         }
-        // A leader that has failed cannot hand over.
+        // Ignore a requested switchover while the failed leader still holds the key, because that leader cannot hand over.
         Activity requested = requested(view);
         if (requested != null && (view.isLeaderless() || requested.title.equals(FAILING_OVER))) {
             return requested;
@@ -74,7 +74,7 @@ public record Activity(String title, String message) {
                         + (failover.shortcomings().isEmpty() ? ending(facts) : ""));
     }
 
-    /// A DCS may keep a key for twice its ttl. One that lasts longer will not expire by itself.
+    /// Whether the leader lease is overdue and can still be expected to expire. A DCS may keep a key for twice its TTL; a key that is older will not expire by itself.
     private static boolean isLeaseExpiring(HealthFacts facts) {
         Duration age = facts.leaseAge();
         return age != null
@@ -82,7 +82,7 @@ public record Activity(String title, String message) {
                 && age.compareTo(facts.settings().timings().ttl().multipliedBy(2)) <= 0;
     }
 
-    /// Members that are started together report a DCS that is not there yet only in a note.
+    /// Whether the members of a new cluster are waiting for the DCS to start. They report that as a note, and have no other alarms.
     private static boolean awaitsDcs(HealthFacts facts) {
         List<Alarm> alarms =
                 facts.members().stream().flatMap(m -> facts.alarms(m).stream()).toList();
@@ -94,7 +94,7 @@ public record Activity(String title, String message) {
                                         || a.is(AlarmCode.DCS_NO_MAJORITY));
     }
 
-    /// The holder of the leader key responds, and does not serve yet or any more.
+    /// Returns the activity when the holder of the leader key responds, but is not yet or no longer running as the leader.
     private static @Nullable Activity ofLeader(
             HealthFacts facts, MemberName holder, MemberReport report) {
         ClusterView view = facts.view();

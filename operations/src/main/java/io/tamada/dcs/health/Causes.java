@@ -11,12 +11,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the reason that another one follows from. It reads only codes and member names.
+/// Finds the root cause of a reason for an unhealthy cluster. It uses only alarm codes and member names.
 final class Causes {
     private static final List<AlarmCode> LOST =
             List.of(HealthReasons.MISSING, HealthReasons.UNREACHABLE, HealthReasons.AWAY);
 
-    /// What keeps a member from its job. Each explains the symptoms after it.
+    /// The conditions that impair one member. Each explains the symptoms that come later in this list.
     private static final List<AlarmCode> OF_MEMBER =
             List.of(
                     HealthReasons.UNREACHABLE,
@@ -40,7 +40,7 @@ final class Causes {
                     HealthReasons.LAGGING,
                     HealthReasons.NOT_PROMOTABLE);
 
-    /// The symptoms among those. The others are diagnoses, which stand by themselves.
+    /// The entries of [#OF_MEMBER] that can have a cause. The other entries are root causes.
     private static final List<AlarmCode> SYMPTOMS =
             List.of(
                     HealthReasons.DOWN,
@@ -63,7 +63,7 @@ final class Causes {
                     RehearsedRoutes.REQUEST_FAILS,
                     AlarmCode.DCS_VOTER_UNREACHABLE);
 
-    /// What the cluster lacks when members fail.
+    /// The conditions of the whole cluster that can result from the failure of members.
     private static final List<AlarmCode> OF_CLUSTER =
             List.of(
                     HealthReasons.LEADER_DOWN,
@@ -99,7 +99,7 @@ final class Causes {
 
     /// Returns the reason at the start of the chain, which may be the given one.
     Reason root(Reason reason) {
-        // Planned work explains what the others observe, but not a member's own alarm.
+        // A note, such as a drain, explains what other members observe, but not an alarm that a member has raised itself.
         return direct(reason)
                 .filter(cause -> !cause.equals(reason) && !(cause.isNote() && reason.raised()))
                 .map(this::root)
@@ -126,7 +126,7 @@ final class Causes {
                     _ -> true);
         }
         if (isOneOf(reason, OF_CLUSTER)) {
-            // Planned work is no excuse for writes that have stopped.
+            // A note, such as a drain, can explain a lack of redundancy, but not that writes have stopped.
             boolean excusable =
                     reason.isNote() || (!reason.raised() && isOneOf(reason, OF_RESERVES));
             return first(OF_ANY_MEMBER, cause -> excusable || !cause.isNote())

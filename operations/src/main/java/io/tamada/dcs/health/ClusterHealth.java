@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The verdict on a cluster, or on one Citus group.
+/// The health of a cluster, or of one Citus group. This is also called the verdict.
 ///
 /// @param leader the member that serves as the primary or standby leader; null if none does
 /// @param members the members in the DCS
@@ -67,8 +67,8 @@ public record ClusterHealth(
 
     /// An alarm that a member has raised, or one that shows only when all members are compared.
     ///
-    /// @param member whom it concerns; null for the whole cluster
-    /// @param raised whether that member has raised it
+    /// @param member the member that it concerns; null for the whole cluster
+    /// @param raised whether that member has raised the alarm itself
     public record Reason(@Nullable String member, Alarm alarm, boolean raised) {
 
         /// Returns the member's name, or `cluster`.
@@ -88,7 +88,7 @@ public record ClusterHealth(
         reasons = List.copyOf(reasons);
     }
 
-    /// Judges a cluster. Has no side effects.
+    /// Evaluates the health of a cluster. Has no side effects.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
@@ -96,7 +96,9 @@ public record ClusterHealth(
         return of(facts, null);
     }
 
-    /// The same, with the servers of an embedded DCS; null for another DCS.
+    /// Evaluates the health of a cluster, including its embedded DCS.
+    ///
+    /// @param voters the servers of the embedded DCS; null for another DCS
     public static ClusterHealth of(HealthFacts facts, StoreServers.@Nullable Listing voters) {
         FailoverOutlook failover = FailoverOutlook.of(facts, voters);
         Activity activity = Activity.of(facts, failover);
@@ -179,7 +181,9 @@ public record ClusterHealth(
         return takeover != null && missing.contains(takeover.former());
     }
 
-    /// @param zone is appended to each time
+    /// Returns the lines about the current activity, the next failover and the last one.
+    ///
+    /// @param zone the text to append to each time
     private List<String> messages(ZonedDateTime now, String zone) {
         if (activity != null || state == State.UNKNOWN) {
             return List.of(activity != null ? activity.message() : doubt);

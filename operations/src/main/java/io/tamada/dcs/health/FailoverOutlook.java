@@ -35,17 +35,13 @@ import org.jspecify.annotations.Nullable;
 /// What would happen if the leader failed now, provided that an external DCS outlives it.
 ///
 /// @param candidates the members that could be promoted, best first; empty if a failover would fail
-/// @param mayLoseCommits whether the new leader could lack commits that clients saw acknowledged;
-///   also if that is unknown
+/// @param mayLoseCommits whether the new leader could lack commits that clients saw acknowledged; also if that is unknown
 /// @param obstacle why a failover would fail; empty if it would succeed
-/// @param objections for each member other than the leader, what speaks against it
-/// @param slotsAhead the logical slots whose consumers could be ahead of the new leader, and would
-///   then skip its first changes without an error; also if that is unknown
+/// @param objections for each member other than the leader, why it could not be promoted
+/// @param slotsAhead the logical slots whose consumers could be ahead of the new leader, and would then skip its first changes without an error; also if that is unknown
 /// @param slotsMissing the permanent logical slots of which a candidate has no verified copy
-/// @param doubt why it is unknown whether the new leader would have all commits, or whether the
-///   obstacle is real; empty if it is known
-/// @param shortcomings why a candidate could not serve the applications as the leader does; empty
-///   if all could
+/// @param doubt why it is unknown whether the new leader would have all commits, or whether the obstacle is real; empty if it is known
+/// @param shortcomings why a candidate could not serve the applications as the leader does; empty if all could
 public record FailoverOutlook(
         List<String> candidates,
         boolean mayLoseCommits,
@@ -83,8 +79,7 @@ public record FailoverOutlook(
         return obstacle.equals(NOT_REHEARSED);
     }
 
-    /// False if the outlook is unknown, because the caller has not asked a standby that it
-    /// distrusts.
+    /// False if the outlook is unknown, because this client does not trust a standby's certificate and could not query it.
     public boolean isChecked() {
         return !obstacle.equals(NOT_CHECKED);
     }
@@ -197,7 +192,7 @@ public record FailoverOutlook(
                 Shortcomings.of(facts, eligible));
     }
 
-    /// Returns an obstacle that holds whatever the distrusted standbys would report.
+    /// Returns an obstacle that does not depend on the reports of the standbys with untrusted certificates, or else `otherwise`.
     private static String withoutReports(HealthFacts facts, String otherwise) {
         String obstacle = ofPauseOrDcs(facts);
         if (!obstacle.isEmpty()) {
@@ -217,7 +212,7 @@ public record FailoverOutlook(
         return facts.dcsReachable() && facts.inFailsafe().isEmpty() ? "" : "the DCS is unreachable";
     }
 
-    /// Returns the ballot that decides the election: its first, or the one after a ttl.
+    /// Simulates the election. Returns its first ballot if that has a winner, and otherwise the ballot that would follow one TTL later.
     private static Ballot ballot(
             HealthFacts facts, Eligibility rules, Function<MemberName, PeerAnswer> answers) {
         MemberName leader = facts.view().leaderName();
@@ -228,7 +223,7 @@ public record FailoverOutlook(
                 : Ballot.election(rules, survivors(facts), answers, new Race(true, leader, null));
     }
 
-    /// A standby that receives no WAL while the leader serves will soon be too far behind.
+    /// Returns why a member could not be promoted. This includes that it receives no WAL from a running leader, because it will then soon be too far behind.
     private static List<Objection> objections(
             HealthFacts facts, Eligibility rules, Ballot ballot, MemberName name) {
         Objection starved =
@@ -240,8 +235,7 @@ public record FailoverOutlook(
                 .toList();
     }
 
-    /// A winner whose timeline the DCS does not know first checks that no other branch has commits.
-    /// That depends on what its agent remembers, so nothing is promised.
+    /// Returns an obstacle if the winner is on a timeline that the DCS does not know; otherwise empty. Such a winner first checks that no other timeline has commits. The result depends on what its agent remembers, and cannot be predicted here.
     private static String ofOutdatedDcs(HealthFacts facts, MemberName winner) {
         int timeline =
                 facts.report(winner).answer() instanceof Answered a ? a.lineage().timeline() : 0;
@@ -292,9 +286,9 @@ public record FailoverOutlook(
                 : "fewer than a majority of the failsafe members would remain";
     }
 
-    /// Removes the candidates whose requests fail too often to win.
+    /// Removes the candidates that could not win, because too many of their trial requests to other members fail.
     ///
-    /// @return what the rehearsals have against a failover; empty if nothing
+    /// @return why the trial requests and logins show that a failover would or may fail; empty if they do not
     private static String ofRoutes(
             HealthFacts facts, Eligibility rules, List<MemberName> eligible) {
         RehearsedRoutes routes = new RehearsedRoutes(facts);
@@ -346,6 +340,8 @@ public record FailoverOutlook(
                 .toList();
     }
 
+    /// Whether a candidate would get the votes of a majority of the failsafe list, if it needs them.
+    ///
     /// @param reaches whether a candidate's request would reach a member
     private static boolean hasFailsafeVotes(HealthFacts facts, Predicate<MemberName> reaches) {
         FailsafeList list = facts.view().failsafe().value();

@@ -46,7 +46,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     /// The field with the milliseconds since a standby has seen the leader renew its lease.
     public static final String LEASE_AGE = "leader_lease_age_ms";
 
-    /// The field with the evidence for the verdict.
+    /// The field with the [MemberObservations], from which the cluster's health is evaluated.
     public static final String OBSERVED = "observed";
 
     private static final Set<PostgresState> BUSY =
@@ -127,7 +127,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
         return document.get("replication_state") instanceof String text ? text : null;
     }
 
-    /// Whether the other member is connected to this one, lacks WAL and acknowledges nothing.
+    /// Whether the other member is a stalled standby of this one: it is connected and behind, but acknowledges no WAL.
     public boolean seesStalled(MemberName other) {
         return observed().stalledStandbys().contains(other.value());
     }
@@ -197,7 +197,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     public boolean hasStartedWithin(Duration time) {
         long now = number(document.get("dcs_last_seen"));
         Instant promoted = Timestamps.parse(String.valueOf(term().get(OwnTerm.SINCE))).orElse(null);
-        // That clock stands still while the member cannot read the DCS.
+        // `dcs_last_seen` serves as the member's clock, and does not advance while the member cannot read the DCS.
         return now > 0
                 && reachesDcs()
                 && Stream.of(postmasterStart(), promoted)
@@ -317,7 +317,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                 .collect(Collectors.toSet());
     }
 
-    /// Returns the member's evidence for the verdict.
+    /// Returns the member's observations, from which the cluster's health is evaluated.
     public MemberObservations observed() {
         return own().get(OBSERVED) instanceof Map<?, ?> all
                 ? MemberObservations.parse(all)

@@ -17,10 +17,9 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The failover by which the leader came to lead.
+/// The failover that promoted the current leader.
 ///
-/// @param formerSeen when the former leader was last seen to renew its lease; null unless that
-///   lease ran out
+/// @param formerSeen when the former leader was last seen to renew its lease; null unless that lease ran out
 /// @param outage for how long writes were stopped; null if that is unknown, or if they still are
 /// @param commits a clause that says whether commits were lost
 public record Takeover(
@@ -45,7 +44,7 @@ public record Takeover(
                         || ChangeKind.HANDOVER.code().equals(kind))) {
             return null;
         }
-        // The journal has the beginning of the promotion, and the history its end.
+        // The journal records when the promotion began, and the timeline history when it completed.
         TimelineHistory history = facts.view().history();
         Instant promoted =
                 history == null
@@ -63,7 +62,7 @@ public record Takeover(
                 leader.value(), former, at, seen, outage, commits(facts, leader, former));
     }
 
-    /// A loss that a member has found outweighs what the election has concluded.
+    /// Says whether commits were lost. A loss that a member has detected takes precedence over the conclusion of the election.
     private static String commits(HealthFacts facts, MemberName leader, String former) {
         for (MemberStatus member : facts.members()) {
             for (Alarm alarm : facts.alarms(member)) {
@@ -100,6 +99,8 @@ public record Takeover(
                         .formatted(former);
     }
 
+    /// Whether the DCS records that an earlier timeline ended without the loss of commits.
+    ///
     /// @param ago 1 for the timeline before the leader's, 2 for the one before that
     private static boolean endedWithoutLoss(
             HealthFacts facts, List<Lineage.Promotion> promotions, int ago) {
@@ -115,6 +116,8 @@ public record Takeover(
         return Timestamps.parse(String.valueOf(text)).orElse(null);
     }
 
+    /// Describes the failover in whole sentences.
+    ///
     /// @param missing whether the former leader has not returned
     String message(boolean missing, Function<Instant, String> clock) {
         String tookOver =

@@ -19,8 +19,9 @@ public final class ConfigMerge {
 
     private ConfigMerge() {}
 
-    /// @param conflicts receives the settings that both have changed in different ways. They keep
-    ///   their current value.
+    /// Applies the difference between `before` and `after` to `current`.
+    ///
+    /// @param conflicts receives the settings that this edit and a concurrent one have changed in different ways. They keep their current value.
     public static ConfigDocument of(
             ConfigDocument before,
             ConfigDocument after,

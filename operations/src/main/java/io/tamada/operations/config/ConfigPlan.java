@@ -19,11 +19,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What an edit of the dynamic configuration would do. The client, `tamadactl`, the REST API and
-/// the console present this plan.
+/// What an edit of the dynamic configuration would do. The client, `tamadactl`, the REST API and the console present this plan.
 ///
-/// A fault that the stored configuration has as well does not stand in the way of an edit. If
-/// nothing changes, the plan judges the stored configuration.
+/// An error that the stored configuration already has does not block an edit. If the edit changes nothing, the plan checks the stored configuration.
 public final class ConfigPlan {
 
     private static final String CREDENTIALS =
@@ -34,12 +32,12 @@ public final class ConfigPlan {
         MISPLACED,
         /// A value is invalid, a key looks misspelled, or a member would reject a setting.
         PROBLEM,
-        /// The edit is valid, but has a result to which the user must agree.
+        /// The edit is valid, but has a consequence that the user must confirm.
         NEEDS_CONFIRMATION,
         /// The members would use another value than the stored one.
         ADJUSTED,
         WARNING,
-        /// The members have tried the configuration, and have found nothing.
+        /// A member has tried the configuration and found no problem.
         NO_OBJECTION
     }
 
@@ -55,9 +53,8 @@ public final class ConfigPlan {
     private final Map<String, PendingRestart> restarts = new TreeMap<>();
     private Plan.@Nullable Refused refusal;
 
-    /// @param problems the mistakes that the catalog of settings finds in `after` and not in
-    ///   `before`
-    /// @param notes its other new remarks
+    /// @param problems the mistakes that the catalog of settings finds in `after` and not in `before`
+    /// @param notes the catalog's other remarks that are new in `after`
     /// @param trials empty if no member was asked
     public ConfigPlan(
             ClusterView view,
@@ -86,7 +83,7 @@ public final class ConfigPlan {
         return !before.section("postgresql").equals(after.section("postgresql"));
     }
 
-    /// Returns why no request may store this configuration now; null if one may.
+    /// Returns why this configuration cannot be stored now, even by force; null if it can.
     public static Plan.@Nullable Refused obstacle(
             ClusterView view, ConfigDocument before, ConfigDocument after) {
         String untimely = UpgradeCommands.pauseObjection(view, before, after);
@@ -106,7 +103,7 @@ public final class ConfigPlan {
                 .toList();
     }
 
-    /// Compares without the fallback values, which another `profile` would change.
+    /// Whether a configuration has this error. The fallback value in the message is ignored, because it depends on the `profile`.
     private static boolean hasMistake(ConfigDocument config, String mistake) {
         String bare = Refusals.of(List.of(mistake));
         return ClusterSettings.mistakes(config).stream()
@@ -139,7 +136,7 @@ public final class ConfigPlan {
         judgeDrains();
     }
 
-    /// A replacement or an undo can change a drain without naming it.
+    /// Asks for confirmation if the edit starts or ends a drain. Replacing the whole configuration, or undoing an edit, can do that without the user noticing.
     private void judgeDrains() {
         for (MemberName member : MemberTags.drained(before)) {
             if (!MemberTags.isDrained(after, member)) {
@@ -159,8 +156,7 @@ public final class ConfigPlan {
         }
     }
 
-    /// A member that is down does not prevent an edit. One that denies access does, unless another
-    /// has tried the configuration.
+    /// Adds the results of the members' trials. A member that is down does not block an edit. A member that denies access does, unless another member has tried the configuration.
     private void judgeTrials(List<TrialResult> trials) {
         boolean lacksTrial =
                 (needsTrial(before, after) || !changes())
@@ -211,7 +207,7 @@ public final class ConfigPlan {
         }
     }
 
-    /// Returns the members that have the remark, for the caller to add one.
+    /// Adds a remark, and returns the modifiable list of the members that it concerns.
     private List<String> add(Kind kind, String text) {
         return remarks.computeIfAbsent(new Remark(kind, text), _ -> new ArrayList<>());
     }
@@ -228,13 +224,12 @@ public final class ConfigPlan {
         return after;
     }
 
-    /// Returns why the edit cannot be stored, whatever the user confirms; null if it can. The
-    /// remarks have the reason as a problem.
+    /// Returns why the edit cannot be stored, whatever the user confirms; null if it can. The reason is also among the remarks, as a problem.
     public Plan.@Nullable Refused refusal() {
         return refusal;
     }
 
-    /// Returns each remark with the members that have it; with none if it is about the document.
+    /// Returns each remark with the members that it concerns. The list is empty for a remark about the document itself.
     public Map<Remark, List<String>> remarks() {
         return remarks;
     }
@@ -258,7 +253,7 @@ public final class ConfigPlan {
         return lines;
     }
 
-    /// Returns the problems in the words of a refusal; an empty text if there are none.
+    /// Returns the problems as the message of a refusal; empty if there are none.
     public String problems() {
         List<String> lines = new ArrayList<>();
         remarks.forEach((remark, members) -> {

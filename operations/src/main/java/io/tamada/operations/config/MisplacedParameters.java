@@ -30,7 +30,7 @@ final class MisplacedParameters {
 
     private MisplacedParameters() {}
 
-    /// Returns the right path of each one, by its present path.
+    /// Returns a map from the path of each misplaced parameter to its correct path.
     static Map<String, String> in(ConfigDocument config) {
         Map<String, String> found = new LinkedHashMap<>();
         for (String level : List.of("", "postgresql", "parameters")) {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Words the refusal of a change of the configuration.
+/// Formats the message with which a configuration change is refused.
 public final class Refusals {
 
     private static final Pattern FALLBACK =
@@ -13,8 +13,7 @@ public final class Refusals {
 
     private Refusals() {}
 
-    /// Joins the problems without what a member would do instead: the change is not stored, so the
-    /// present values stay.
+    /// Joins the problems into one message. Phrases such as "the default is used" are removed, because a refused change is not stored and the current values stay.
     public static String of(List<String> problems) {
         return problems.stream()
                 .map(problem -> FALLBACK.matcher(problem).replaceAll(""))

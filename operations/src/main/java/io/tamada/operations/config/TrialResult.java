@@ -30,7 +30,7 @@ public record TrialResult(MemberStatus member, int status, Map<?, ?> answer, Str
                 return new TrialResult(member, status, answer, details);
             }
         } catch (JsonException _) {
-            // The member has not tried it.
+            // A response that is not JSON means that the member has not tried the configuration.
         }
         return new TrialResult(member, status, Map.of(), details);
     }
@@ -39,7 +39,7 @@ public record TrialResult(MemberStatus member, int status, Map<?, ?> answer, Str
         return !answer.isEmpty();
     }
 
-    /// Patroni would not try it with any credentials.
+    /// Whether a Tamada member denied access. A denial by Patroni is ignored, because Patroni cannot try a configuration with any credentials.
     boolean wasDenied() {
         return ErrorCode.ofStatus(status) == ErrorCode.ACCESS_DENIED && member.software() != null;
     }

@@ -7,7 +7,7 @@ import io.tamada.ha.dcs.StoreServers;
 import io.tamada.ha.model.Finding;
 import java.util.List;
 
-/// A failover would succeed, and would not take long.
+/// Checks that a failover would succeed, and would not take long.
 final class FailoverCheck implements ClusterCheck {
 
     @Override

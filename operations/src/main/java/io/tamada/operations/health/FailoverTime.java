@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// How long writes would stop if the leader's host were lost: its lease must expire, the winner
 /// must replay its WAL, and so must the standbys that its first commit needs.
 public final class FailoverTime {
-    /// Without strict mode, a primary waits no longer for a standby.
+    /// The longest time that a primary waits for a synchronous standby without strict mode.
     private static final long STANDBY_WAIT_SECONDS = 15;
 
     /// The standby whose replay takes longest.
@@ -37,7 +37,7 @@ public final class FailoverTime {
                 .filter(replay -> replay.seconds() > facts.settings().timings().ttl().toSeconds());
     }
 
-    /// An election does not look at the backlog, so any candidate may win.
+    /// Returns the longest replay that any candidate would cause. An election ignores the replay backlog, so any candidate may win.
     private static Optional<Replay> slowest(
             HealthFacts facts, FailoverOutlook outlook, ToLongFunction<Backlog> seconds) {
         return outlook.candidates().stream()
@@ -49,7 +49,7 @@ public final class FailoverTime {
                 .max(BY_TIME);
     }
 
-    /// The winner commits with the first other standby that connects.
+    /// Returns the replay that the winner's first commit waits for: that of the first other standby to connect.
     private static Optional<Replay> ofStandby(
             HealthFacts facts, MemberName winner, ToLongFunction<Backlog> seconds) {
         ReplicationMode mode = facts.settings().replication();

@@ -45,11 +45,10 @@ public record HealthFacts(
     /// The path at which a standby probes its server before it responds.
     public static final String FRESH = "patroni";
 
-    /// Begins the problem of a member whose certificate the caller has rejected. That says nothing
-    /// about the member's health.
+    /// The prefix of the problem text for a member whose certificate this client has rejected. Such a member may well be healthy.
     public static final String DISTRUSTED = "this client does not trust the certificate of ";
 
-    /// With these alarms, a server that does not answer its agent still serves its clients.
+    /// With these alarms, the agent cannot query PostgreSQL, but PostgreSQL still serves its clients.
     private static final List<AlarmCode> ONLY_THE_AGENT_IS_LOCKED_OUT =
             List.of(
                     AlarmCode.LOGIN_REFUSED,
@@ -75,7 +74,7 @@ public record HealthFacts(
             BiFunction<List<MemberStatus>, String, List<MemberReport>> ask) {
         List<MemberStatus> members = new ArrayList<>(view.members().values());
         if (view.isLeaderless()) {
-            // A primary that runs by failsafe consent has no key any more.
+            // A primary that keeps running in failsafe mode has no member key, so query the members of the failsafe list too.
             view.failsafe()
                     .value()
                     .members()
@@ -105,7 +104,7 @@ public record HealthFacts(
                 reports.put(behind.get(i).name(), fresh.get(i));
             }
         }
-        // A DCS that only the caller can use is of no use to the cluster.
+        // The DCS is considered unreachable if none of the responding members reaches it, even if this client does.
         List<MemberReport> responding =
                 reports.values().stream().filter(report -> report.problem() == null).toList();
         boolean usable =
@@ -113,7 +112,7 @@ public record HealthFacts(
         return new HealthFacts(cluster, view, settings, dcsReachable && usable, reports);
     }
 
-    /// Measures a member against all WAL of the leader, whether or not it holds commits.
+    /// Returns an objection if a member lags too far behind the leader; otherwise null. All WAL counts, whether or not it contains commits.
     static @Nullable Objection lag(
             ClusterView view, ClusterSettings settings, MemberName name, PeerAnswer answer) {
         return Eligibility.of(view, settings)
@@ -144,8 +143,7 @@ public record HealthFacts(
         return view.members().values().stream().map(this::current).toList();
     }
 
-    /// The sender knows the replication state of a member whose agent is down, and of Patroni
-    /// before 3.1.
+    /// Updates a member key from the current reports. If the member's agent is down, or is Patroni before 3.1, the replication state is taken from the member that sends it WAL.
     private MemberStatus current(MemberStatus member) {
         if (isDistrusted(member.name())) {
             return member;
@@ -170,7 +168,7 @@ public record HealthFacts(
                 .anyMatch(a -> a.severity() != Severity.NOTE && Stream.of(codes).anyMatch(a::is));
     }
 
-    /// Whether a member has an alarm that keeps it from its job, so that waiting will not help it.
+    /// Whether a member has an alarm that disables it, so that it will not recover by itself.
     public boolean isStuck(MemberStatus member) {
         return alarms(member).stream().anyMatch(Alarm::disablesMember);
     }
@@ -210,7 +208,7 @@ public record HealthFacts(
                 .toList();
     }
 
-    /// The DCS is all that is known about a member whose certificate the caller does not accept.
+    /// Whether the DCS shows a member with an untrusted certificate as the running leader. This client cannot query such a member.
     private boolean leadsUnchecked(MemberName name) {
         MemberStatus key = view.member(name);
         return isDistrusted(name) && view.leader().isHeldBy(name) && key != null && key.isRunning();
@@ -246,8 +244,7 @@ public record HealthFacts(
                 .toList();
     }
 
-    /// Returns the members that have left the DCS, and still have slots or are drained. The DCS has
-    /// only the names of the slots, which stand in for the names that no member remembers.
+    /// Returns the members that have left the DCS, and still have slots or are drained. The DCS has only the slot names, so a slot name is returned if no member remembers the real name.
     public List<String> missing() {
         Map<String, String> bySlot = new TreeMap<>();
         view.status().retainSlots().forEach(slot -> bySlot.put(slot, slot));

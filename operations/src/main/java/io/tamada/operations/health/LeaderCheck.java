@@ -8,7 +8,7 @@ import io.tamada.ha.model.MemberName;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Exactly one member serves as the leader, by the authority of the DCS.
+/// Checks that exactly one member runs as the leader, and that it holds the leader key.
 final class LeaderCheck implements ClusterCheck {
 
     private static final String RESTORE_DCS = "restore access to the DCS";

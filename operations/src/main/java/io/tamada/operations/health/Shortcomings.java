@@ -9,8 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Why a candidate that would win the election could not serve the applications as the leader does.
-/// What the leader lacks too is no consequence of a failover.
+/// Finds why a candidate that would win the election could not serve the applications as the leader does. A defect that the leader also has is ignored, because a failover would not cause it.
 public final class Shortcomings {
     private Shortcomings() {}
 
@@ -45,7 +44,7 @@ public final class Shortcomings {
         return version != null && leaders != null && !version.equals(leaders);
     }
 
-    /// The message names the locale and its version.
+    /// Whether the candidate has an alarm that the leader lacks. The messages are compared, because they name the locale and its version.
     private static boolean alone(MemberReport own, MemberReport leader, AlarmCode code) {
         List<String> shared = leader.alarms().stream().map(Alarm::message).toList();
         return own.alarms().stream()

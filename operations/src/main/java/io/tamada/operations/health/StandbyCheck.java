@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Every standby follows the leader, and could do its job after a promotion.
+/// Checks that every standby follows the leader, and could replace it after a promotion.
 final class StandbyCheck implements ClusterCheck {
 
     /// Something that the leader does, and that its successor must do too.
@@ -76,7 +76,7 @@ final class StandbyCheck implements ClusterCheck {
         HealthFacts facts = cluster.facts();
         MemberName name = member.name();
         if (name.equals(leader)) {
-            // A standby leader may live on the archive.
+            // A standby leader may get its WAL from the archive instead of streaming it.
             return member.replicationState() != null
                     ? List.of()
                     : List.of(
@@ -86,7 +86,7 @@ final class StandbyCheck implements ClusterCheck {
                                     "replication from the source cluster is broken"));
         }
         List<Finding> found = new ArrayList<>();
-        // The member's own alarm has the cause.
+        // If the member has raised its own alarm, that already gives the cause.
         if (!Eligibility.receivesWal(member)
                 && !facts.raises(member, AlarmCode.STANDBY_WITHOUT_WAL)) {
             found.add(cluster.seeJournal(name, HealthReasons.NOT_REPLICATING, "no WAL arrives"));
@@ -122,7 +122,7 @@ final class StandbyCheck implements ClusterCheck {
                                 "compare " + duty.settings() + " on both, also in included files"));
             }
         }
-        // Where PostgreSQL has recorded a version, each member compares its own with that.
+        // Members report this version only if PostgreSQL has recorded none. Otherwise each member compares its own with the recorded one.
         if (Shortcomings.hasOtherLibc(own, leaders)) {
             found.add(
                     AlarmCode.COLLATION_DIFFERS.finding(

@@ -10,7 +10,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.ReplicationMode;
 import java.util.List;
 
-/// Enough synchronous standbys confirm the leader's commits.
+/// Checks that enough synchronous standbys confirm the leader's commits.
 final class SynchronousCheck implements ClusterCheck {
 
     @Override

@@ -16,7 +16,7 @@ public enum ChangeKind {
     PROMOTION,
     /// A switchover or failover was requested and given up, so the leader did not change.
     ABANDONED,
-    /// The available journals do not say.
+    /// The available journals do not show how the leader changed.
     UNKNOWN;
 
     /// Returns the name under which it is published.

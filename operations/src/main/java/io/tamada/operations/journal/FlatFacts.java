@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Converts the [PostgresFacts] of an observation. A journal has them among the observation's own
-/// fields, named after the methods of their builder, so a new fact needs no code here.
+/// Converts the [PostgresFacts] of an observation to and from JSON. The journal stores the facts as fields of the observation itself. The field names are those of the builder's methods, so a new fact needs no code here.
 final class FlatFacts {
 
     private static final String COMPONENT = "facts";
@@ -45,7 +44,7 @@ final class FlatFacts {
         return fields;
     }
 
-    /// A fact that the journal lacks keeps its default.
+    /// Reads the facts. A fact that is missing from the journal keeps its default.
     static PostgresFacts read(Map<?, ?> fields, JsonBinding codec) {
         PostgresFacts.Builder facts = PostgresFacts.builder();
         try {
@@ -71,7 +70,7 @@ final class FlatFacts {
         return flat;
     }
 
-    /// Reverses [#flattened]. The facts ignore the fields that are not theirs.
+    /// Reverses [#flattened]. The nested object has all fields of the observation, and [#read] ignores those that are not facts.
     static Object nested(Object observation) {
         if (!(observation instanceof Map<?, ?> flat)) {
             return observation;

@@ -55,7 +55,7 @@ public record JournalRecord(
                     Rule.ASK_CONSENT,
                     Rule.ASK_VOTES);
 
-    /// What release 0.6.0 wrote among the reasons, in the place of codes.
+    /// Release 0.6.0 wrote no codes. These two texts in its `because` lines identify the cause of an election.
     private static final String STORED_SHUTDOWN = " was the leader and has shut down";
 
     private static final String STORED_SWITCHOVER = "a switchover was requested";
@@ -98,7 +98,7 @@ public record JournalRecord(
         return isAnyOf(ROUTINE);
     }
 
-    /// Whether it records a drop, kill or deletion, and not a decision.
+    /// Whether the entry records a destructive action on the server, such as a drop, a kill or a deletion, instead of a decision.
     public boolean isAction() {
         return facts.entrySet().containsAll(ServerAction.FACTS.entrySet());
     }

@@ -49,7 +49,7 @@ record StepDown(JournalRecord decision, ChangeKind kind, String phrase) {
         return new Way(ChangeKind.FAILOVER, phrase, Set.of(rules));
     }
 
-    /// The first step-down is the cause; later ones are its consequences.
+    /// Finds the first step-down in the records; null if there is none. The first is the cause, and later ones are its consequences.
     ///
     /// @param end a leader's records, from its last decision as the leader
     static @Nullable StepDown in(List<JournalRecord> end) {

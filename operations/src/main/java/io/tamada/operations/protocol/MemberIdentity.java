@@ -15,8 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Who a request is for, or who has answered. A lost member's address may be given to a member of
-/// any cluster. A component is empty if it is unknown, and then contradicts nothing.
+/// Identifies the member that a request is meant for, or that has responded. The address of a lost member may be reused by a member of any cluster. An unknown component is empty, and matches any value.
 public record MemberIdentity(String scope, String name, String systemId) {
 
     /// Names the recipient of a request. The response has it too, if the recipient has checked it.
@@ -31,11 +30,11 @@ public record MemberIdentity(String scope, String name, String systemId) {
     public static final MemberIdentity UNKNOWN = new MemberIdentity("", "", "");
 
     public MemberIdentity {
-        // These do not change the path of the keys.
+        // Leading and trailing slashes do not change the path of the DCS keys, so they are ignored.
         scope = scope.replaceAll("^/+|/+$", "");
     }
 
-    /// Returns what all members share. During a major upgrade their system identifiers differ.
+    /// Returns the identity that all members of a cluster share. It has no system identifier during a major upgrade, because the members' identifiers then differ.
     public static MemberIdentity ofCluster(String scope, @Nullable ClusterView view) {
         SystemId id = view == null || view.upgrade() != null ? null : view.systemId();
         return new MemberIdentity(scope, "", id == null ? "" : id.value());

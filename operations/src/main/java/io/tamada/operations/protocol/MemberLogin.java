@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// itself in the response just before. That costs one round trip, and is never remembered.
 public final class MemberLogin {
 
-    /// Without the password, this read succeeds and leaves out the values.
+    /// The one read that needs the password from the start: without it, the request succeeds but leaves out the values.
     private static final String HISTORY = "/config-history";
 
     private final @Nullable String authorization;
@@ -57,10 +57,9 @@ public final class MemberLogin {
         return "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8));
     }
 
-    /// Sends a request. A read gets the password only after the server has demanded it. Fails with
-    /// [Unidentified] if the password is needed and must not be sent.
+    /// Sends a request. A read gets the password only after the server has demanded it. Fails with [Unidentified] if the password is needed and must not be sent.
     ///
-    /// @param first asked before the server's status
+    /// @param first the reads to try for the identification, before the server's status is requested
     public CompletableFuture<HttpResponse<String>> send(
             HttpRequest request, MemberIdentity wanted, Line line, List<Question> first) {
         if (authorization == null) {

@@ -8,9 +8,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A member's evidence for the verdict, and its JSON form: `tamada.observed` of the status
-/// document. What the member has not observed is null or empty, and so is a field with an invalid
-/// value.
+/// What a member has observed for the evaluation of the cluster's health, and its JSON form: `tamada.observed` of the status document. What the member has not observed is null or empty, and so is a field with an invalid value.
 ///
 /// @param checked the names of the periodic checks that completed last time
 /// @param synchronousCommit the setting of a primary
@@ -20,10 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// @param accessVersion an opaque text that changes with the access rules and the members' roles
 /// @param archives whether the running server archives WAL as a primary, or would
 /// @param lastArchivedWal the last segment that a primary has archived since its start
-/// @param offersTls the same for the offer of TLS to clients
-/// @param readOnly for what `default_transaction_read_only` is on, or would be on a primary
-/// @param libcVersion the version of the C library, if the data has a locale that depends on it and
-///   PostgreSQL has recorded no version
+/// @param offersTls whether the running server offers TLS to clients
+/// @param readOnly the scopes, such as roles and databases, for which `default_transaction_read_only` is on, or would be on a primary
+/// @param libcVersion the version of the C library, if the data has a locale that depends on it and PostgreSQL has recorded no version
 /// @param stalledStandbys the standbys of a primary that lack WAL and acknowledge nothing
 /// @param applyDelay the `recovery_min_apply_delay` of a standby that has one
 /// @param configuredAt when the agent last loaded its configuration
@@ -54,10 +51,10 @@ public record MemberObservations(
 
     public static final MemberObservations NONE = builder().build();
 
-    /// The entry of [#checked] for the search for [#asynchronousCommit].
+    /// The name in [#checked] of the check that finds [#asynchronousCommit].
     public static final String COMMIT_CHECK = "synchronous_commit";
 
-    /// The entry of [#readOnly] for every session.
+    /// The entry of [#readOnly] which means that all sessions are read-only.
     public static final String WHOLE_SERVER = "the server";
 
     /// The WAL that a standby has yet to replay.
@@ -66,6 +63,8 @@ public record MemberObservations(
     /// @param lastingSeconds the least such time in the last 30 s
     public record Backlog(long seconds, long lastingSeconds) {}
 
+    /// The result of a trial request or login to another member.
+    ///
     /// @param configuredAt the [#configuredAt] of the other member at that time; null if unknown
     public record Rehearsed(Rehearsal outcome, @Nullable String configuredAt) {}
 

@@ -73,7 +73,7 @@ public record Rehearsal(Result result, String error) {
                 : Map.of("result", result.code());
     }
 
-    /// A result of a later release counts as pending.
+    /// Parses the JSON form. A result that this release does not know is read as pending.
     public static Rehearsal parse(Map<?, ?> document) {
         return Stream.of(Result.values())
                 .filter(result -> result.code().equals(document.get("result")))

@@ -199,7 +199,7 @@ public final class LeaderChangePlan {
                                 : "candidate does not exists");
     }
 
-    /// Returns what keeps a valid request from running now.
+    /// Returns why a valid request cannot run now; null if it can.
     private @Nullable Refused obstacle() {
         if (makesSynchronous()) {
             if (request.target() == null && request.site() == null) {
@@ -254,8 +254,7 @@ public final class LeaderChangePlan {
         return member.software() == null && !facts.report(member.name()).isTamada();
     }
 
-    /// In quorum mode, Patroni's REST API accepts a switchover to any member, and its leader then
-    /// gives it up.
+    /// Whether Patroni's REST API would check the candidate against the `sync` key. In quorum mode it accepts a switchover to any member, and the leader then abandons it.
     private boolean patroniChecksSyncKey() {
         return request instanceof Switchover
                 && facts.settings().replication() instanceof ReplicationMode.Priority;
@@ -268,7 +267,7 @@ public final class LeaderChangePlan {
                 && requested.stream().noneMatch(m -> isSynchronous(m.name()));
     }
 
-    /// Returns null if the leader can make a requested member synchronous.
+    /// Returns why the leader cannot make a requested member synchronous; null if it can.
     private @Nullable String whyNotSynchronous() {
         MemberName leader = Objects.requireNonNull(view.leaderName());
         MemberReport report = facts.report(leader);
@@ -372,7 +371,7 @@ public final class LeaderChangePlan {
         return new Consequence(CRITICAL, code, message, true, null);
     }
 
-    /// The leader goes ahead without a PgBouncer that it cannot pause or redirect.
+    /// Warns about PgBouncer alarms. The leader proceeds even if it cannot pause or redirect a PgBouncer.
     private List<Consequence> poolerWarnings() {
         return view.members().values().stream()
                 .flatMap(member ->
@@ -387,7 +386,7 @@ public final class LeaderChangePlan {
                 .toList();
     }
 
-    /// Without a leader, a failover overrules what the leader would object to.
+    /// Returns why the leader would refuse the request now. A failover without a running leader has no such objections.
     private List<String> objections() {
         MemberName leader = view.leaderName();
         if (leader == null || (facts.serving() == null && !(request instanceof Switchover))) {

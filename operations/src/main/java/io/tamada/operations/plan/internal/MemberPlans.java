@@ -157,7 +157,7 @@ public final class MemberPlans {
                 });
     }
 
-    /// Adds what the cluster lacks without these standbys.
+    /// Adds the consequences of these standbys being unavailable.
     private void absence(List<MemberStatus> absent, String until) {
         for (MemberStatus standby : absent) {
             add(

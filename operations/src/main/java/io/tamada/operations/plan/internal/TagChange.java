@@ -24,7 +24,7 @@ public final class TagChange {
     /// How long a change waits, unless its caller says otherwise.
     public static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    /// What a change needs of its caller.
+    /// The operations on the cluster that the caller provides.
     public interface Cluster {
         /// Reads the DCS and asks the members.
         ///
@@ -36,7 +36,7 @@ public final class TagChange {
 
         WriteResult write(DcsEntry entry, Precondition when) throws InterruptedException;
 
-        /// Lets a moment pass.
+        /// Waits briefly before the next attempt.
         ///
         /// @param until completes "Waiting until"
         /// @return false if the caller's time is up
@@ -85,9 +85,9 @@ public final class TagChange {
         }
     }
 
-    /// Returns null unless the change has ended.
+    /// Runs one step. Returns the result if the change has ended, and otherwise null.
     private @Nullable Result step(HealthFacts facts) throws InterruptedException {
-        // Only the plan can tell a request that is done from an invalid one.
+        // An invalid request can look as if it were already stored, so check the plan first.
         if (!planned
                 && !TagPlan.isDone(request, facts)
                 && TagPlan.of(request, facts, null) instanceof Plan.Refused refused) {
@@ -140,7 +140,7 @@ public final class TagChange {
                                 .formatted(problem));
             }
             case WriteResult.Refused(String reason) -> {
-                // A second refusal at one revision is not that of a concurrent change.
+                // If the write is refused twice at the same revision, the cause is not a concurrent change.
                 if (config.revision().equals(refusedAt)) {
                     return result(ErrorCode.DCS_REJECTED, "The DCS rejected the tags: " + reason);
                 }
@@ -153,7 +153,7 @@ public final class TagChange {
 
     private Result result(@Nullable ErrorCode error, String message) {
         boolean changed = switchedOver || written;
-        // The other codes promise that nothing was changed.
+        // Once something has changed, report `FAILED`, because the other codes promise that nothing was changed.
         boolean failed = changed && error != null && error != ErrorCode.RESULT_UNKNOWN;
         return new Result(failed ? ErrorCode.FAILED : error, changed, message);
     }

@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Plans a change of a member's tags, a drain, or the end of one. Has no side effects.
 ///
-/// The other members count with the tags that the dynamic configuration has for them, even before
-/// they have applied those. Of two concurrent drains, the second thus sees the first.
+/// The plan uses the other members' tags from the dynamic configuration, even before those members have applied them. Of two concurrent drains, the second thus sees the first.
 public final class TagPlan {
 
     private static final String SURVIVES = "survives_another_loss";
@@ -50,7 +49,7 @@ public final class TagPlan {
         after = request.appliedTo(before);
     }
 
-    /// @param voters those of an embedded DCS; null for another DCS
+    /// @param voters the servers of the embedded DCS; null for another DCS
     public static Plan of(
             TagRequest request, HealthFacts facts, StoreServers.@Nullable Listing voters) {
         String problem = problem(request);
@@ -135,7 +134,7 @@ public final class TagPlan {
         return refusal;
     }
 
-    /// A member that is down is known by what it has left.
+    /// Whether the cluster knows the member. A member that is down is recognized by its tags, its slot or the other members' reports.
     private boolean isKnown() {
         return key != null
                 || before.at(MemberTags.SETTING, member) != null
@@ -200,7 +199,7 @@ public final class TagPlan {
                         "Meanwhile the cluster still survives the loss of one other member.");
             }
         }
-        // Good news needs no new confirmation.
+        // Leave the reassuring consequence out of the basis, so that its appearance needs no new confirmation.
         consequences.stream()
                 .skip(ofSwitchover)
                 .filter(each -> !each.code().equals(SURVIVES))
@@ -227,7 +226,7 @@ public final class TagPlan {
         };
     }
 
-    /// Says what the cluster can survive afterwards. For a tag, it says only what the tag changes.
+    /// Adds warnings about the failures that the cluster would no longer survive. For a tag, it warns only about what the tag changes.
     private void redundancy() {
         boolean drains = request.kind() == Kind.DRAIN;
         if (losesLastConfirmation()) {
@@ -282,7 +281,7 @@ public final class TagPlan {
                 && (request.kind() == Kind.DRAIN || confirming(before) > 0);
     }
 
-    /// After a switchover, one of the standbys is the leader.
+    /// Counts the standbys that could confirm commits. After a switchover, one of the current standbys is the leader, and is not counted.
     private int confirming(ConfigDocument config) {
         List<MemberStatus> standbys = standbys(config, this::mayConfirm);
         return standbys.size()
@@ -327,7 +326,7 @@ public final class TagPlan {
                                 facts.settings().crossSite(), leader.site(), standby.site()));
     }
 
-    /// The key of a lost host still says that it streams, so its agent or a sender must confirm it.
+    /// Whether a standby receives WAL. The member key of a lost host still says `streaming`, so the standby's agent or the member that sends it WAL must confirm that.
     static boolean receivesWal(HealthFacts facts, MemberStatus standby) {
         MemberReport own = facts.report(standby.name());
         if (own.problem() == null) {
