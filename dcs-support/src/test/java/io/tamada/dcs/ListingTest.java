@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
-/// A listing of a DCS is read as a stream.
+/// Tests that the key listing of a DCS is read as a stream.
 class ListingTest {
 
     private static String own(String listing) throws IOException {

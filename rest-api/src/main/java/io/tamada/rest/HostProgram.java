@@ -79,9 +79,7 @@ public interface HostProgram {
         return Map.of();
     }
 
-    /// Returns the evidence for the verdict that only the host has, which is published as
-    /// `tamada.observed`. Without it, the verdict makes no promise that depends on it. Must not
-    /// block.
+    /// Returns the observations for the cluster's health that only the host application can make. They are published as `tamada.observed`. Without them, the health report gives no guarantee that depends on them. Must not block.
     ///
     /// @hidden
     @SuppressWarnings({"exports", "InvalidBlockTag"})

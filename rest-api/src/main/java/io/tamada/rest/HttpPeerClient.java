@@ -58,12 +58,12 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     /// An upper bound; the deadline of a request is usually shorter.
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
-    /// Shorter than the 30 s after which the client and the REST server close an idle connection.
+    /// How often idle connections to the peers are used to keep them open. This is shorter than the 30 s after which the client and the REST server close them.
     private static final Duration WARM_INTERVAL = Duration.ofSeconds(15);
 
     private static final Duration WAKE_TIMEOUT = Duration.ofSeconds(2);
 
-    /// The responses that decide something, and do not say whose they are.
+    /// The paths whose responses affect a decision, but do not identify the member that sent them.
     private static final Set<String> ANONYMOUS = Set.of("/failsafe", "/liveness");
 
     private final TimeSource time;
@@ -88,7 +88,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         threads = PlatformThreads.pool("peers");
         client = new HttpLine(ClientTls.context(settings, time), CONNECT_TIMEOUT);
         Credentials credentials = settings.credentials();
-        // The chain alone does not tell a member from another service of the same CA.
+        // Only full verification identifies a member. Another service can have a certificate from the same CA.
         login =
                 new MemberLogin(
                         credentials == null ? null : credentials.joined(),
@@ -111,7 +111,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                 PeerAnswer.Silent::new);
     }
 
-    /// For the HA engine.
+    /// Reads the cluster records that the peers have stored. Only the HA engine uses this.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
@@ -136,9 +136,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         return consents("POST", PeerDocuments.ping(ping), peers, by, peer -> listing(self, peer));
     }
 
-    /// Patroni queries its server for its status, and a hung one must not cost the primary a
-    /// consent. Its failsafe list comes from memory, and identifies it if it has both members at
-    /// their addresses.
+    /// Returns a request that identifies a Patroni member by its failsafe list, which must have both members at their addresses. Patroni serves that list from memory. For its status it queries PostgreSQL, and a hung server must not keep the primary from getting consent.
     private static List<MemberLogin.Question> listing(Peer self, Peer peer) {
         return List.of(
                 new MemberLogin.Question(
@@ -382,7 +380,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         }
     }
 
-    /// Fails with [Unidentified] if someone else has the member's address.
+    /// Sends a request to one member. Fails with [Unidentified] if another server responds at the member's address.
     private CompletableFuture<HttpResponse<String>> sendTo(
             MemberIdentity group,
             MemberName member,
@@ -413,7 +411,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                                 }));
     }
 
-    /// Patroni and earlier releases ignore the recipient, so they are asked who they are.
+    /// Returns the identity of the server that responded. Patroni and earlier releases ignore the recipient header, so their status is requested if necessary.
     private CompletableFuture<MemberIdentity> responder(
             HttpResponse<String> response, Deadline by, Queue<CompletableFuture<?>> exchanges) {
         MemberIdentity stated = MemberIdentity.ofStatus(response.body());
@@ -422,7 +420,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                 || !ANONYMOUS.contains(response.uri().getPath())) {
             return CompletableFuture.completedFuture(stated);
         }
-        // Patroni queries its server for this, and a hung one must not cost the primary a consent.
+        // Wait for only half the remaining time. Patroni queries PostgreSQL for its status, and a hung server must not keep the primary from getting consent.
         return send(
                         builder(response.uri().toString(), "/patroni").GET(),
                         by.within(by.remaining().dividedBy(2)),

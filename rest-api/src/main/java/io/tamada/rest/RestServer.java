@@ -90,7 +90,7 @@ public final class RestServer implements AutoCloseable {
         return start(settings, RestTransition.NONE, node, program);
     }
 
-    /// The same during a change of the password or of TLS.
+    /// Like [#start(RestSettings, HaNode, HostProgram)], with the additional settings for a change of the password or of TLS.
     public static RestServer start(
             RestSettings settings, RestTransition transition, HaNode node, HostProgram program)
             throws IOException {
@@ -147,7 +147,7 @@ public final class RestServer implements AutoCloseable {
         reload(next, RestTransition.NONE);
     }
 
-    /// The same during a change of the password or of TLS.
+    /// Like [#reload(RestSettings)], with the additional settings for a change of the password or of TLS.
     public synchronized void reload(RestSettings next, RestTransition transition)
             throws IOException {
         ServerTls nextTls = tls;
@@ -202,7 +202,7 @@ public final class RestServer implements AutoCloseable {
         return answer(request, authorization);
     }
 
-    /// A request for another member is refused before its password counts as a failed login.
+    /// Handles a request. A request for another member is refused before authentication, so that its password is not counted as a failed login.
     private Response answer(Request request, Authorization by) {
         String recipient = request.recipient();
         if (recipient == null) {
@@ -242,8 +242,7 @@ public final class RestServer implements AutoCloseable {
         }
     }
 
-    /// The status code is public. The body is omitted if reads require authentication and the
-    /// client has none.
+    /// Handles a health check. The status code is public, but the body is omitted if reads require authentication and the client has none.
     private Response health(HealthCheck check, Request request, Authorization by)
             throws InterruptedException {
         Response response = routes.health(check, request);

@@ -120,8 +120,7 @@ public record RestSettings(
                     Duration.ofSeconds(number(section, AgentKeys.RESTAPI_REQUEST_TIMEOUT)));
         }
 
-        /// Returns the time in which a request must be received, or a response sent. It stops a
-        /// client that is slow but never silent.
+        /// Returns the time in which a request must be received, or a response sent. It stops a client that keeps sending or reading, but too slowly.
         public Duration transferTimeout() {
             return Collections.max(
                     List.of(Duration.ofSeconds(10), handshakeTimeout, requestTimeout));

@@ -7,10 +7,9 @@ import io.tamada.ha.settings.Key;
 import java.util.List;
 import java.util.Objects;
 
-/// What the REST API accepts besides its [RestSettings]: while the members and their clients are
-/// changed one at a time, and for clients that read the dynamic configuration without a login.
+/// The settings that relax the [RestSettings]. They let the members and their clients change the password or TLS one at a time, and let clients read the dynamic configuration without a login.
 public final class RestTransition {
-    /// Nothing is being changed.
+    /// The defaults, which relax nothing.
     public static final RestTransition NONE = of(ConfigDocument.EMPTY);
 
     private final String alternatePassword;

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Who may change state, and who may look.
+/// Tests which clients may change state, and which may read.
 class AuthorityTest {
 
     private static final String RIGHT = "Authorization: Basic dTpw\r\n";

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The server takes only so many connections: those that are over must not count.
+/// Tests that closed connections do not count towards the connection limit.
 class ConnectionLimitTest {
 
     private static final int MOST = 20;

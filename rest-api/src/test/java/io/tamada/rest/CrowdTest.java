@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Clients that take connections and give little back keep nobody else from an answer.
+/// Tests that idle and slow clients do not keep other clients from getting a response.
 @Tag("slow")
 class CrowdTest {
 

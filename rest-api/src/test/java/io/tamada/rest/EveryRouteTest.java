@@ -15,7 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What holds on every route that there is, and will hold on those that are added.
+/// Tests the rules that apply to every route, including routes that are added later.
 class EveryRouteTest {
 
     private static final String BODY = "{\"leader\": \"pg0\", \"candidate\": \"pg1\"}";

@@ -36,8 +36,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A member without an engine: its status is what a test says, its store is in memory and its clock
-/// stands still unless something would have to wait.
+/// A member without an HA engine. The test sets its status, its DCS is in memory, and its clock advances only when something waits.
 public final class FakeNode implements HaNode {
 
     final ManualTime time = new ManualTime();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Which pages in an operator's browser may command a member.
+/// Tests which pages in an operator's browser may send commands to a member.
 class ForeignPagesTest {
 
     private static final Map<String, Object> PASSWORD =

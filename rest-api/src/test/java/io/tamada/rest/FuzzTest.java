@@ -13,8 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Bodies that nobody should send, from a seed: an answer of the 4xx family, and nothing changed.
-/// `-Dtamada.fuzz.inputs` and `-Dtamada.fuzz.seed` for more and for others.
+/// Sends invalid bodies, generated from a seed. Each must get a 4xx response and change nothing. Set `-Dtamada.fuzz.inputs` for more inputs, and `-Dtamada.fuzz.seed` for other ones.
 class FuzzTest {
 
     private static final int INPUTS = Integer.getInteger("tamada.fuzz.inputs", 10_000);

@@ -20,7 +20,7 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What becomes of the listener when its address changes.
+/// Tests how the listener is replaced when its address changes.
 class ListenerChangeTest {
 
     private final FakeNode node = new FakeNode();

@@ -24,7 +24,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What one member says and does for others, and what the console shows.
+/// Tests the forwarding of requests to other members, and the routes of the console.
 class MembersTest {
 
     private final FakeNode node = new FakeNode();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Commands that nobody waits for.
+/// Tests commands that run asynchronously.
 class OperationsTest {
 
     private final FakeNode node = new FakeNode();

@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/// HTTP over a bare socket: what is sent and what arrives, to the byte.
+/// An HTTP client on a plain socket, which controls every byte that is sent and received.
 public final class RawHttp {
 
     private static final int PATIENCE_MILLIS = 20_000;

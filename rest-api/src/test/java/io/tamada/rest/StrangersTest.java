@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Someone else has the address in a member key.
+/// Tests what happens when another server has the address in a member key.
 class StrangersTest {
 
     private static final FailsafePing PING =

@@ -22,9 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Bytes that are no request, or a broken one, from a seed: refused with a status of the 4xx family
-/// or by closing; nothing changes, and no connection stays behind. `-Dtamada.fuzz.inputs` and
-/// `-Dtamada.fuzz.seed` for more and for others.
+/// Sends malformed requests, generated from a seed. Each must get a 4xx response or a closed connection, change nothing, and leak no connection. Set `-Dtamada.fuzz.inputs` for more inputs, and `-Dtamada.fuzz.seed` for other ones.
 @Tag("full")
 class WireFuzzTest {
 

@@ -8,10 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Finds what a renewed certificate lacks that the previous one had.
+/// Finds the purposes and host names that a renewed certificate has lost.
 ///
-/// What a configuration needs is checked when it is read. A renewal reads no configuration, so the
-/// previous certificate stands in for it. Not thread-safe.
+/// A certificate is checked against the configuration when the configuration is read. A renewal does not read it, so the new certificate is compared with the previous one instead. Not thread-safe.
 final class RenewalCheck {
 
     private final List<Path> files;
@@ -30,7 +29,7 @@ final class RenewalCheck {
             CertificateScope now = PemFiles.scope(file).orElse(null);
             if (now != null) {
                 CertificateScope before = previous.put(file, now);
-                // A file of CAs can change its order.
+                // Do not compare CA certificates: the first entry of a CA file can change harmlessly.
                 if (before != null && !isAuthority(before)) {
                     compare(file, before, now, found);
                 }

@@ -15,10 +15,9 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// Delegates every call to the current context, which is that of the latest files.
+/// A TLS context that delegates every call to the context built from the latest files.
 ///
-/// The whole context is replaced, not only its key and trust managers. A session resumed from the
-/// old cache would bypass both, and keep the old certificate and CAs in effect.
+/// The whole context is replaced, not only its key and trust managers. A session resumed from the old cache would bypass both, and keep the old certificate and CAs in effect.
 final class RenewingContext extends SSLContext {
 
     /// @param identification the endpoint identification algorithm of its sockets; null for none

@@ -44,8 +44,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster without a leader, in which each survivor runs the real policy on the same facts. The
-/// first timeline ends at [#FORK] for those who are on the second.
+/// A cluster without a leader, in which each survivor runs the real policy on the same facts. The second timeline branches off the first at [#FORK].
 ///
 /// @param acknowledged `acknowledged_lsn`; null for none
 record ElectionWorld(

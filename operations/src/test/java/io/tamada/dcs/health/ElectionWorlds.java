@@ -10,8 +10,7 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// Draws small worlds. With so few values for each property, a seeded sample has most pairs and
-/// triples of them.
+/// Generates small random clusters. Each property has few values, so a seeded sample covers most of their pairs and triples.
 final class ElectionWorlds {
 
     private ElectionWorlds() {}

@@ -12,7 +12,7 @@ import io.tamada.operations.health.HealthFacts;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What the verdict makes of a note that the leader has published.
+/// Tests how a note that the leader has published affects the cluster's health.
 class MemberNotesTest {
 
     private static final MemberName A = MemberName.of("a");

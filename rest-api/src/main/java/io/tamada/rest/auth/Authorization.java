@@ -29,7 +29,7 @@ public final class Authorization {
         FAILSAFE
     }
 
-    /// The response to a client that is refused by default.
+    /// Returns the response for a host that is not a member's, when no password, client certificate or allowlist is configured.
     public static Response outsider(Request request) {
         return Response.text(
                 403,
@@ -150,8 +150,7 @@ public final class Authorization {
                 || (byMembers && view != null && members.contain(request.remote(), view));
     }
 
-    /// The console asks for the password itself. It gets a challenge that browsers do not know,
-    /// because they answer `Basic` with a prompt of their own.
+    /// Returns a 401 response. The console asks for the password itself, so it gets an authentication scheme that browsers do not know. For `Basic`, they would show their own prompt.
     private static Response unauthorized(Request request, String text) {
         String scheme = "same-origin".equals(request.page().site()) ? "Console" : "Basic";
         return Response.text(401, text).with("WWW-Authenticate", scheme + " realm=\"Patroni\"");

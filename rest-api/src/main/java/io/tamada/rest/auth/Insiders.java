@@ -47,7 +47,7 @@ public final class Insiders {
         return include(address, view, relay());
     }
 
-    /// The same for the view of another Citus group.
+    /// Like [#include], for the members of another Citus group.
     public boolean includeOfGroup(InetAddress address, @Nullable ClusterView group)
             throws InterruptedException {
         return include(address, group, relay().toOtherGroup());
@@ -63,8 +63,7 @@ public final class Insiders {
                         || isClaimed(address, view, relay));
     }
 
-    /// Whether the address is known to be that of a member or of an entry of the failsafe list.
-    /// Waits for no name server and no member, because the sender's lease is running out.
+    /// Whether the address is known to be that of a member or of an entry of the failsafe list. Does not wait for a DNS lookup or for another member, because the sender's lease is running out.
     public boolean includeAtOnce(InetAddress address, ClusterView view) {
         return MemberAddresses.withFailsafeList(MemberAddresses.published(view), view).stream()
                         .anyMatch(host -> names.lastKnown(host).contains(address))

@@ -36,7 +36,7 @@ final class AbsentMembers implements AutoCloseable {
         }
     }
 
-    /// Returns those that still have slots.
+    /// Returns the names of the members that have left and still have slots.
     synchronized List<String> in(HaStatus status) {
         ClusterView view = status.view();
         return view == null

@@ -15,7 +15,7 @@ final class Bodies {
     /// parsed, so the size alone is no limit.
     static final int VALUES_MAX = 10_000;
 
-    /// Small enough for the number of requests to be the limit. Members send nothing larger.
+    /// Bodies up to this size need no memory from the pool, because the limit on the number of requests is enough. Members send nothing larger.
     private static final int NEGLIGIBLE_BYTES = 1024;
 
     private Bodies() {}

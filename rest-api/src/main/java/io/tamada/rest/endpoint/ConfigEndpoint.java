@@ -103,7 +103,7 @@ public final class ConfigEndpoint {
         }
         ConfigDocument patched = current.value().patched(patch);
         Response precheck = precheck(request, view, current.value(), patched);
-        // A later change may be stored before this member has seen this one.
+        // A concurrent change may be stored before this member sees its own, so accept any later configuration that includes the patch.
         return precheck != null
                 ? precheck
                 : store(current, patched, later -> later.patched(patch).equals(later));
@@ -128,7 +128,9 @@ public final class ConfigEndpoint {
         return store(current, patched, _ -> false);
     }
 
-    /// @param includes whether another configuration shows the change too
+    /// Stores the configuration, and waits until this member sees it.
+    ///
+    /// @param includes whether a later configuration also includes the change
     private Response store(
             Versioned<ConfigDocument> current,
             ConfigDocument patched,

@@ -90,7 +90,7 @@ record ConfigReviewEndpoint(HostProgram program) {
         return history(UnaryOperator.identity());
     }
 
-    /// No pattern finds every secret, and a value may have been replaced because it had one.
+    /// Returns the history with only the names of the changed settings. Masking cannot find every secret, and a value may have been replaced precisely because it contained one.
     Response historyWithoutValues(Request request) throws InterruptedException {
         return history(line -> line.split(": ", 2)[0] + ": changed");
     }
@@ -132,7 +132,7 @@ record ConfigReviewEndpoint(HostProgram program) {
         };
     }
 
-    /// A client that does not expect a mask would store it in place of the secret.
+    /// Returns the earlier configuration, or an error if it has masked secrets and the request does not allow them. A client that does not expect a mask would store it in place of the secret.
     private static Response unlessIncomplete(ConfigDocument previous, ConfigDocument request) {
         List<ConfigSecrets.Place> missing =
                 ConfigSecrets.missing(previous, request.section("config"));

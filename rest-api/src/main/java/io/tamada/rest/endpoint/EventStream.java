@@ -28,7 +28,7 @@ final class EventStream implements Response.Stream {
     private final HaNode node;
     private final Runnable ended;
 
-    /// Null once the thread may serve another connection.
+    /// The thread that writes the stream; null once that thread may serve another connection.
     private @Nullable Thread writer;
 
     /// @param ended called when the stream ends

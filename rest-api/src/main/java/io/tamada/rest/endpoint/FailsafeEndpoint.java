@@ -78,8 +78,7 @@ final class FailsafeEndpoint {
         };
     }
 
-    /// Patroni and earlier releases do not name the recipient, so the sender must be a known
-    /// member.
+    /// Whether a request without a recipient header comes from an unknown member. Patroni and earlier releases do not name the recipient, so their requests are accepted only from known members.
     private boolean isFromStranger(Request request, MemberName sender, Predicate<String> isItsUrl) {
         ClusterView view = node.status().view();
         if (request.recipient() != null || view == null || view.failsafe().value().isEmpty()) {

@@ -63,9 +63,7 @@ final class HealthCodes {
         };
     }
 
-    /// While the cluster is paused and the DCS is unreachable, the lease is not renewed, so the
-    /// PostgreSQL role decides. The lease can expire shortly before the view that names its holder
-    /// becomes stale.
+    /// Whether a health check must use the PostgreSQL role instead of the leader lease. That is the case while the cluster is paused and the DCS is unreachable, because the lease is then not renewed. The lease can expire shortly before the view that names its holder becomes stale.
     private static boolean judgedByRole(HaStatus status, long now) {
         return status.settings().paused()
                 && (!status.isViewFreshAt(now) || (!status.isLeaderAt(now) && isNamed(status)));
@@ -133,7 +131,7 @@ final class HealthCodes {
             return false;
         }
         String wanted = query.get("replication_state");
-        // Without a stream or the DCS, the position may belong to a history that was abandoned.
+        // A standby that neither streams nor reaches the DCS may be on an abandoned timeline, so its position cannot be compared with `min_lsn`.
         boolean comparable = standby.isStreaming() || status.isViewFreshAt(now);
         return (wanted == null || wanted.equals(standby.replicationState()))
                 && (comparable || !query.containsKey("min_lsn"))

@@ -28,21 +28,20 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the other members for their status and judges the cluster. It runs only on request, and
-/// concurrent requests share one result.
+/// Asks the other members for their status and evaluates the cluster's health. It runs only on request, and concurrent requests share one result.
 final class HealthSurvey {
 
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
 
-    /// As long as the members wait for each other in an election.
+    /// The timeout for a current position. Members wait for each other equally long in an election.
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private static final long VALID_NANOS = Duration.ofMillis(500).toNanos();
 
-    /// Enough for members that respond at once.
+    /// How long [#recent] waits. This is enough for members that respond at once.
     private static final Duration BRIEF_WAIT = Duration.ofMillis(250);
 
-    /// Longer than the usual scrape intervals.
+    /// How long [#recent] may reuse the previous result. This is longer than the usual intervals of metrics scrapes.
     private static final long USABLE_NANOS = Duration.ofMinutes(2).toNanos();
 
     record Result(
@@ -95,7 +94,7 @@ final class HealthSurvey {
         }
     }
 
-    /// A verdict from before the first read of the DCS says nothing about the cluster after it.
+    /// Returns the running or latest survey, or starts a new one. A result from before the first read of the DCS is not reused after that read.
     private synchronized CompletableFuture<Result> survey() {
         boolean hasView = node.status().view() != null;
         if (newest == null
@@ -154,7 +153,7 @@ final class HealthSurvey {
                 (members, path) -> ask(members, path, PEER_TIMEOUT));
     }
 
-    /// Asks some members for their positions of this moment, which a plan needs.
+    /// Asks the selected members for their current WAL positions, which a plan needs.
     HealthFacts fresh(ClusterView view, ClusterSettings settings, Predicate<MemberName> asked) {
         HaStatus status = node.status();
         return new HealthFacts(

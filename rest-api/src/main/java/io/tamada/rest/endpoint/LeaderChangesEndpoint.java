@@ -72,7 +72,7 @@ record LeaderChangesEndpoint(HaNode node) {
         return Response.json(200, document);
     }
 
-    /// Some changes have no time, so the list cannot be sorted.
+    /// Inserts an abandoned request at its place in time. The list cannot simply be sorted, because some changes have no time.
     private static void insert(LeaderChanges.Change abandoned, List<LeaderChanges.Change> changes) {
         Instant at = Objects.requireNonNull(abandoned.summary().since());
         int index = changes.size();

@@ -46,7 +46,7 @@ public final class Operations implements AutoCloseable {
 
     Operations(TimeSource time) {
         this.time = time;
-        // The ID of an earlier process must not name an operation of this one.
+        // Start at the current time, so that the IDs of an earlier agent process are not reused.
         last = time.wall().toEpochMilli();
     }
 

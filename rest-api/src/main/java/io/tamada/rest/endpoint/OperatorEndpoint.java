@@ -88,7 +88,7 @@ final class OperatorEndpoint {
                 timeout(filter.timeout()));
     }
 
-    /// The engine refuses a conditional restart of a server that is busy or does not respond.
+    /// Whether the conditions of a restart can be checked now: the configuration is applied, or PostgreSQL is busy or not running, in which case the engine refuses a conditional restart anyway.
     private boolean showsPending(HaStatus status) {
         return status.task() != null
                 || status.postgres().running() == null
@@ -171,8 +171,7 @@ final class OperatorEndpoint {
         try {
             return switch (answer.get(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
                 case Outcome.Done() -> {
-                    // The cycle that answers writes the member key at its end. Scripts run `list`
-                    // next, so the response waits until another cycle has begun.
+                    // The HA cycle that completes the request writes the member key at its end. Scripts run `list` next, so wait until another cycle has begun.
                     HaStatus _ = node.freshStatus(VISIBILITY_TIMEOUT);
                     yield done;
                 }
@@ -223,7 +222,7 @@ final class OperatorEndpoint {
             case IS_LEADER ->
                     Response.error(
                             503, ErrorCode.IS_LEADER, "I am the leader, can not reinitialize");
-            // The agent also ends a request that it has begun.
+            // An agent that shuts down also aborts a request that it has begun, so something may have changed.
             case STOPPING ->
                     Response.error(
                             503,

@@ -70,8 +70,10 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
                     .map(action -> "`" + code(action) + "`")
                     .collect(Collectors.joining(", "));
 
+    /// The parameters of a request for a plan, and the facts to plan with.
+    ///
     /// @param name the member or the candidate; null for none
-    /// @param voters those of an embedded DCS, for a drain; otherwise null
+    /// @param voters the servers of the embedded DCS, for a drain; otherwise null
     private record Query(
             Action action,
             @Nullable MemberName name,
@@ -246,7 +248,7 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
 
     private static Map<String, @Nullable Object> effect(Consequence consequence) {
         Map<String, @Nullable Object> out = JsonBinding.write(consequence);
-        // Left out if null, and otherwise in Java's format.
+        // Omit the field if it is null, and otherwise write it in Java's format.
         out.compute("scheduled_at", (_, _) -> Objects.toString(consequence.scheduledAt(), null));
         return out;
     }

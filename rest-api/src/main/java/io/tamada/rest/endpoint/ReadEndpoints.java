@@ -64,7 +64,7 @@ public final class ReadEndpoints {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final long METRICS_NANOS = 100_000_000;
 
-    /// Describes the responses of a member that cannot ask the others.
+    /// The OpenAPI description of the 503 response from a member that cannot query the others.
     static final String UNINFORMED = "This member has not read the DCS yet, or is shutting down.";
 
     static final Response NO_VIEW =
@@ -84,7 +84,7 @@ public final class ReadEndpoints {
         this.node = node;
         this.program = program;
         this.absent = absent;
-        // Parsed like the others, so that the same code reads all reports.
+        // This member's report is serialized and parsed like those of the others, so that the same code reads all of them.
         this.survey =
                 new HealthSurvey(
                         node,
@@ -160,8 +160,7 @@ public final class ReadEndpoints {
         return rendered(status, now).with(HealthCodes.code(check, request.query(), status, now));
     }
 
-    /// The leader race takes a standby's position as a vote, so it is either current or left out.
-    /// Patroni members expect that without asking for it.
+    /// Returns the status document. An election compares the standbys' WAL positions, so a standby reports a current position or none. Patroni members expect that without asking for it.
     Response status(Request request) throws InterruptedException {
         HaStatus status = node.status();
         if (request.isAsked(RecordDocument.FIELD)) {
@@ -183,7 +182,7 @@ public final class ReadEndpoints {
         return rendered(status, node.time().nanos()).with(HealthCodes.YES);
     }
 
-    /// Returns nothing if too many requests wait.
+    /// Probes PostgreSQL and returns the new status; empty if too many requests are already waiting for a probe.
     private Optional<HaStatus> probe() throws InterruptedException {
         if (!waiters.tryAcquire()) {
             return Optional.empty();
@@ -242,7 +241,7 @@ public final class ReadEndpoints {
         return page;
     }
 
-    /// Includes what the other members have published since the last HA cycle.
+    /// Wraps an endpoint so that it sees what the other members have published since the last HA cycle.
     Endpoint current(Endpoint endpoint) {
         return request -> {
             if (waiters.tryAcquire()) {
@@ -256,8 +255,7 @@ public final class ReadEndpoints {
         };
     }
 
-    /// An agent that terminates cannot reach the other members. That must not be reported as their
-    /// failure.
+    /// Wraps an endpoint that queries other members, so that it responds with 503 while this agent shuts down. The agent cannot reach them then, and must not report that as their failure.
     Endpoint surveying(Endpoint endpoint) {
         return request -> {
             Response response = endpoint.answer(request);

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 /// Routes by method and path template. A segment such as `{name}` matches any segment. As in
 /// Patroni, a template of one segment also matches the paths below it.
 final class RouteTable {
-    /// By first segment, template and method.
+    /// The routes by first path segment, then by template, then by method.
     private final Map<String, Map<List<String>, Map<String, Routes.Route>>> routes =
             new HashMap<>();
 

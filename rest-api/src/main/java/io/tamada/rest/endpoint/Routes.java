@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Maps requests to endpoints. A path that belongs to none may name a health check.
+/// Maps requests to endpoints. A path without a route may still name a health check.
 public final class Routes implements AutoCloseable {
 
     /// The access level and handler of a method and path.
@@ -25,8 +25,7 @@ public final class Routes implements AutoCloseable {
             this(guard, endpoint, endpoint);
         }
 
-        /// Recorded observations contain earlier configurations, from which secrets may have been
-        /// removed.
+        /// Returns the access level for a request. Reading recorded observations needs the same access as a change, because they contain earlier configurations, which may have secrets that were removed since.
         public Guard guardOf(Request request) {
             return guard == Guard.READS_DETAILS && request.isAsked(ReadEndpoints.OBSERVATIONS)
                     ? Guard.CHANGES_STATE
@@ -113,7 +112,7 @@ public final class Routes implements AutoCloseable {
         peers(new FailsafeEndpoint(node), program);
         wakeup(node);
         otherMembers(node, operator, removal, program);
-        // A result has the protection of its command.
+        // Reading the result of a command needs the same access as running it.
         add(
                 "GET",
                 Operations.PATH + "{id}",
@@ -365,7 +364,7 @@ public final class Routes implements AutoCloseable {
                                 "The cluster has no leader, this member is the leader, another operation is in progress, or a check has found that the clone would fail."),
                 operator::reinitialize);
         change("POST", "/reload", ReloadEndpoint.operation(), new ReloadEndpoint(program));
-        // A test aid in Patroni. Tamada is stopped by its process manager.
+        // Patroni has this route for its own tests. Tamada is stopped by its process manager instead.
         change(
                 "POST",
                 "/sigterm",

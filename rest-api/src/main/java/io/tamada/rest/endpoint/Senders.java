@@ -23,10 +23,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the sender of a failsafe request or a Citus event where only members are admitted.
+/// Checks the sender of a failsafe request or a Citus event when only members have access.
 ///
-/// The source address alone would refuse real members, and a refused failsafe request stops the
-/// primary: NAT changes the address, and the other Citus groups have their own keys.
+/// The source address is not enough to recognize a member: NAT can change it, and the members of other Citus groups have their keys elsewhere in the DCS. Refusing a real member's failsafe request would stop the primary.
 public record Senders(HaNode node, HostProgram program, Insiders insiders) {
 
     /// Returns the route with the check before its endpoint.
@@ -64,17 +63,17 @@ public record Senders(HaNode node, HostProgram program, Insiders insiders) {
         if (view != null && insiders.includeAtOnce(request.remote(), view)) {
             return endpoint.answer(request);
         }
-        // A member that has started during the outage knows no others, and must still consent.
+        // A member that started during the DCS outage has no view and knows no other members, but must still give its consent.
         if (!isBrief(body, status) || (view != null && !isTrue(request, body, view))) {
             return Authorization.outsider(request);
         }
-        // Nobody can confirm the positions to which the slots would be advanced.
+        // The sender is not verified, so ignore the positions to which it wants the slots advanced.
         Map<String, @Nullable Object> confirmed = new LinkedHashMap<>(body);
         confirmed.remove("slots");
         return endpoint.answer(request.with(new Request.Read.Complete(Json.compact(confirmed))));
     }
 
-    /// The margin is for a `ttl` that was raised just before the outage.
+    /// Whether the request's `ttl` is at most twice the known one. The margin allows for a `ttl` that was raised just before the outage.
     private static boolean isBrief(Map<String, @Nullable Object> body, HaStatus status) {
         ClusterView view = status.view();
         Duration ttl = status.settings().timings().ttl();
@@ -83,8 +82,7 @@ public record Senders(HaNode node, HostProgram program, Insiders insiders) {
         return !(body.get("ttl") instanceof Long seconds) || seconds <= most;
     }
 
-    /// Whoever has sent it, a request does no harm if the member that it names is in the state that
-    /// it claims: a running leader for a consent, a member without a leader for a vote.
+    /// Whether the member that a request names is in the state that the request implies: a running leader for a consent, or a member without a leader for a vote. Such a request does no harm, whoever has sent it.
     private boolean isTrue(Request request, Map<String, @Nullable Object> body, ClusterView view)
             throws InterruptedException {
         MemberName name = FailsafeEndpoint.name(body);

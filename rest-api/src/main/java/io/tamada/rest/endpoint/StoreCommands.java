@@ -55,7 +55,7 @@ final class StoreCommands {
                         Deadline.after(node.time(), atMost));
     }
 
-    /// Has the engine read the DCS, and waits for a status from then on that meets the condition.
+    /// Makes the engine read the DCS, and then waits until the member's status meets the condition.
     ///
     /// @return false on timeout
     boolean awaitCurrent(Predicate<HaStatus> condition, Duration atMost)

@@ -124,8 +124,7 @@ record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey)
         return checkedLater ? null : PlanEndpoint.response(refused);
     }
 
-    /// Polls until a new leader serves, the request is removed from the DCS, or the timeout
-    /// expires. A caller that holds a connection open gets Patroni's timeout and words.
+    /// Polls until a new leader serves, the request is removed from the DCS, or the timeout expires. Without `async`, the timeout and the messages are Patroni's.
     private Response result(
             FailoverRequest request,
             ClusterView before,
@@ -176,7 +175,7 @@ record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey)
     private String why(ClusterView view, FailoverRequest request, Instant requested)
             throws InterruptedException {
         MemberStatus member = LeaderChangeWatch.decider(view, request);
-        // A decision is in the journal only after its write has returned.
+        // Wait for another HA cycle, because a decision reaches the journal only after its DCS write has returned.
         HaStatus _ = node.freshStatus(POLL_INTERVAL);
         String reason =
                 member == null

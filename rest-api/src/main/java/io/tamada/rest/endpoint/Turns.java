@@ -5,8 +5,7 @@ import io.tamada.rest.http.Response;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// An endpoint that may need megabytes or milliseconds for one response. It handles few requests at
-/// a time, which leaves heap and CPU time for the HA loop.
+/// Limits the concurrent requests to an endpoint whose responses can take megabytes of heap or milliseconds of CPU time. That leaves enough of both for the HA loop.
 final class Turns implements Endpoint {
 
     private static final int WAIT_SECONDS = 2;

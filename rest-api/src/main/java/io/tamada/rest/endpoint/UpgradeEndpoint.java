@@ -5,7 +5,7 @@ import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
 import java.util.Map;
 
-/// `/upgrade`: what only this member's host can tell about a major upgrade.
+/// Handles `/upgrade`, which reports the facts about a major upgrade that only this member's host knows.
 record UpgradeEndpoint(HostProgram program) {
 
     Response get(Request request) throws InterruptedException {

@@ -51,7 +51,7 @@ public final class MetricsText {
 
     /// @param journalEntries the sequence number of the newest journal entry
     /// @param health null if there is no recent verdict
-    /// @param certificateExpiry of the REST API's certificate; null without HTTPS
+    /// @param certificateExpiry the expiry of the REST API's certificate; null without HTTPS
     public static String of(
             HaStatus status,
             @Nullable ClusterHealth health,
@@ -61,7 +61,7 @@ public final class MetricsText {
         return page(status, health, certificateExpiry, journalEntries, now).out.toString();
     }
 
-    /// The same as values.
+    /// Returns the same metrics as [#of], as objects instead of text.
     public static List<Metric> values(
             HaStatus status,
             @Nullable ClusterHealth health,
@@ -291,8 +291,7 @@ public final class MetricsText {
                 switch (health.state()) {
                     case HEALTHY -> "0";
                     case DEGRADED -> "1";
-                    // Alerts take the best verdict. A member that cannot see the leader must not
-                    // outvote a leader that reports an outage.
+                    // Alert rules use the lowest value of all members. A member that cannot reach the leader must not hide an outage that the leader reports.
                     case UNAVAILABLE, UNKNOWN -> "2";
                 });
         gauge(
@@ -343,7 +342,7 @@ public final class MetricsText {
                 .forEach(name -> sample("tamada_member_drained", "1", "member", name.value()));
     }
 
-    /// Omitted while the DCS is unreachable, because the published positions are stale.
+    /// Adds the replication lag of each member. It is omitted while the DCS is unreachable, because the published positions are stale.
     private void walGaps() {
         ClusterView view = status.view();
         if (view == null || !status.isViewFreshAt(now)) {

@@ -5,8 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 
-/// The bytes that TLS reads from a client. During the handshake, the thread computes only while it
-/// has a turn, and gives the turn up while it waits for the client.
+/// The stream from which TLS reads a client's bytes. During the handshake, the thread holds a permit of [HandshakeTurns] while it computes, and releases it while it waits for the client.
 final class HandshakeInput extends FilterInputStream {
 
     private final HandshakeTurns turns;

@@ -12,7 +12,7 @@ final class HandshakeTurns {
 
     private final Semaphore turns = new Semaphore(AT_ONCE_MAX, true);
 
-    /// Only one new handshake competes for a turn, so that those that have begun finish in time.
+    /// Only one new handshake at a time waits for a permit, so that the handshakes in progress finish in time.
     private final Semaphore newcomer = new Semaphore(1, true);
 
     void acquireFirst() throws InterruptedException {

@@ -75,7 +75,7 @@ final class HttpConnection implements Runnable {
         this.idleSince = new AtomicLong(listener.uptimeNanos());
     }
 
-    /// Lower for a connection that has been idle for longer; highest during a request.
+    /// Returns the listener's uptime at which the connection became idle; `Long.MAX_VALUE` during a request.
     long idleSince() {
         return idleSince.get();
     }
@@ -120,8 +120,7 @@ final class HttpConnection implements Runnable {
         }
     }
 
-    /// The connection has not been idle for long any more, although it may have to wait for a
-    /// thread.
+    /// Queues the connection for a thread. Its idle time is reset, so that it is not closed while it waits.
     private void requestArrived() {
         begun = true;
         idleSince.updateAndGet(since -> since == CLOSED ? CLOSED : listener.uptimeNanos());
@@ -154,8 +153,7 @@ final class HttpConnection implements Runnable {
         return idleSince.getAndSet(BUSY) != CLOSED;
     }
 
-    /// A TLS handshake and the first request are one transfer, which limits clients that send
-    /// nothing.
+    /// Serves one request. The TLS handshake and the first request are guarded as one transfer, which limits clients that send nothing.
     ///
     /// @return whether another request may follow
     private boolean serve() throws IOException {
@@ -255,7 +253,7 @@ final class HttpConnection implements Runnable {
                         && listener.keepsAlive(client);
         try (MemoryPool.Share share = listener.responses().share()) {
             if (response.length() > ONE_WRITE_MAX && !share.growTo(response.length())) {
-                // The status of a command is sent even so, because it has been executed.
+                // There is no memory for the body. A command still gets its status code, because it has been executed.
                 response = Request.isRead(head.method()) ? Response.busy() : response.withoutBody();
             }
             send(response, head.method().equals("HEAD"), keepAlive);

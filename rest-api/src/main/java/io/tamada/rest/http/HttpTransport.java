@@ -58,7 +58,7 @@ public final class HttpTransport implements AutoCloseable {
 
     private static final Duration ACCEPT_RETRY = Duration.ofMillis(100);
 
-    /// The connections that are accepted before the others get attention again.
+    /// The maximum number of connections to accept before the existing ones are served again.
     private static final int ACCEPTS_MAX = 64;
 
     /// The shortest interval between two searches for expired connections.
@@ -215,7 +215,7 @@ public final class HttpTransport implements AutoCloseable {
 
     /// Closes the connections that have been idle for too long.
     ///
-    /// @return the uptime at which the next one may have been
+    /// @return the uptime at which the next connection can expire
     private long closeExpired() {
         long now = uptimeNanos();
         long next = now + IDLE_MAX.toNanos();
@@ -290,7 +290,7 @@ public final class HttpTransport implements AutoCloseable {
         return time.wall();
     }
 
-    /// The clock of idle connections, which is never negative.
+    /// Returns the time since the listener started, by which idle connections are measured. It is never negative.
     long uptimeNanos() {
         return socketTime.nanos() - startedNanos;
     }

@@ -13,7 +13,7 @@ public final class MemoryPool {
         free = new Semaphore(bytes);
     }
 
-    /// Returns a share of no bytes.
+    /// Returns an empty share.
     public Share share() {
         return new Share();
     }

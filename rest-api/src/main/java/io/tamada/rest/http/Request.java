@@ -37,7 +37,9 @@ public record Request(
     static final int PARAMETERS_MAX = 100;
 
     public interface Body {
-        /// @param room asked for the new size in bytes before the body grows
+        /// Reads the body.
+        ///
+        /// @param room is called with the new size in bytes before the body grows, and returns false if there is no memory for it
         Read read(int bytesMax, LongPredicate room);
     }
 

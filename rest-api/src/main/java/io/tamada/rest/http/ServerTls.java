@@ -58,7 +58,7 @@ public final class ServerTls {
         return context;
     }
 
-    /// Returns when the certificate expires that a new connection gets.
+    /// Returns the expiry of the certificate that a new connection gets.
     public Instant expiry() {
         SSLContext _ = contexts.get();
         return expiry;

@@ -15,19 +15,18 @@ import org.jspecify.annotations.Nullable;
 
 /// The threads that serve requests, in the order of their arrival.
 ///
-/// Only a few requests have a turn at a time, so a flood of them takes few threads, and leaves CPU
-/// time for the HA loop. A request that blocks keeps its thread and loses its turn.
+/// Only a few requests are active at a time, so a flood of them uses few threads and leaves CPU time for the HA loop. A request that blocks keeps its thread but is no longer counted as active, which lets a queued request start.
 final class Workers {
 
     static final int TURNS = 8;
 
-    /// More than the limits on transfers, handlers and streams let block together.
+    /// The maximum number of threads. It exceeds the number of transfers, handlers and streams that can block at the same time.
     static final int THREADS_MAX = 768;
 
-    /// If no queued request gets a turn for this long, those that have one count as blocked.
+    /// If no queued request has started for this long, the active requests are considered blocked.
     static final Duration STALL = Duration.ofMillis(10);
 
-    /// Longer than the usual interval of health checks.
+    /// How long an unused thread is kept. This is longer than the usual interval of health checks.
     private static final long IDLE_SECONDS = 30;
 
     /// The request that a thread serves.
@@ -61,14 +60,14 @@ final class Workers {
         dispatch();
     }
 
-    /// Passes on the turn of the current thread, which is about to wait for its client.
+    /// Marks the current thread's request as blocked, because it is about to wait for its client. A queued request may then start.
     synchronized void blocks() {
         if (withTurn.remove(CURRENT.get())) {
             dispatch();
         }
     }
 
-    /// Passes on the turns of handlers that block.
+    /// Starts queued requests if the active ones have made no progress for [#STALL].
     ///
     /// @return whether requests are queued, so that this must be called again after [#STALL]
     synchronized boolean supervise(long nowNanos) {
@@ -90,7 +89,7 @@ final class Workers {
             try {
                 threads.execute(() -> work(worker));
             } catch (OutOfMemoryError | RejectedExecutionException _) {
-                // Closed, or the operating system refuses another thread: wait for a free one.
+                // The pool is closed, or the operating system refuses another thread. The request stays queued until a thread is free.
                 return;
             }
             working++;
@@ -109,7 +108,7 @@ final class Workers {
         try {
             for (Runnable request = next(worker); request != null; request = next(worker)) {
                 request.run();
-                // An interrupt was meant for that request.
+                // Clear an interrupt that was meant for the finished request.
                 boolean _ = Thread.interrupted();
             }
         } finally {
@@ -118,7 +117,9 @@ final class Workers {
         }
     }
 
-    /// @return null if nothing is queued or all turns are taken
+    /// Returns the worker's next request.
+    ///
+    /// @return null if nothing is queued, or the maximum number of requests is active
     private synchronized @Nullable Runnable next(Worker worker) {
         if (worker.request == null) {
             withTurn.remove(worker);

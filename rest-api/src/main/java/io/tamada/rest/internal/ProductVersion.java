@@ -16,8 +16,7 @@ public final class ProductVersion {
 
     private ProductVersion() {}
 
-    /// Does not ask the manifest, which in an application's self-contained jar has the version of
-    /// that application.
+    /// Reads the version from the Maven metadata. The manifest is not used, because in an application's self-contained jar it has the version of that application.
     private static String own() {
         Properties artifact = new Properties();
         try (InputStream file =

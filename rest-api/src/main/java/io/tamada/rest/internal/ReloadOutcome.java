@@ -14,6 +14,6 @@ public sealed interface ReloadOutcome {
     /// The agent has the new configuration, but PostgreSQL does not run or restart with all of it.
     record Incomplete(String reason) implements ReloadOutcome {}
 
-    /// The reload has not ended yet, or the host does not say.
+    /// The reload has not ended yet, or the host application does not report its outcome.
     record Unknown() implements ReloadOutcome {}
 }

@@ -1,4 +1,4 @@
-/// The product's version, for Tamada's own modules.
+/// The product's version and the outcome of a reload, for Tamada's own modules.
 @NullMarked
 package io.tamada.rest.internal;
 

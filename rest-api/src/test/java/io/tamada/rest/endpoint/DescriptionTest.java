@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What the interface says of itself is what it does.
+/// Tests that the OpenAPI document and the reference page match the behaviour of the routes.
 class DescriptionTest {
 
     private static final String INTRODUCTION =

@@ -21,7 +21,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Which voter of an embedded DCS goes with the member `c`.
+/// Tests which voter of the embedded DCS is removed with the member `c`.
 class RemovalPlanTest {
     private static final MemberName A = MemberName.of("a");
     private static final MemberName C = MemberName.of("c");
