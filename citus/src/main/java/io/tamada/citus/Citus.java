@@ -22,10 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Integrates a member into a Citus cluster.
 ///
-/// Each Citus group is a separate HA cluster with its own leader. This class sets up Citus in the
-/// databases of each group and notifies the coordinator when the group's primary changes. On the
-/// coordinator's primary it maintains `pg_dist_node`. The HA engine is unaware of Citus:
-/// [#listener] follows what it does to PostgreSQL.
+/// Each Citus group is a separate HA cluster with its own leader. This class sets up Citus in the databases of each
+/// group and notifies the coordinator when the group's primary changes. On the coordinator's primary it maintains
+/// `pg_dist_node`. The HA engine is unaware of Citus: the [#listener] is notified of its probes and tasks.
 public final class Citus implements AutoCloseable {
 
     /// Opens superuser connections to the member's own server.
@@ -81,7 +80,7 @@ public final class Citus implements AutoCloseable {
         notifier = new CoordinatorNotifier(stores, relay, time, RETRY_DELAY);
     }
 
-    /// Returns what follows the server of this member.
+    /// Returns the listener to register for this member's server.
     public ServerListener listener() {
         return new CitusListener(new MemberHooks());
     }

@@ -9,7 +9,7 @@ import io.tamada.ha.port.internal.ServerListener;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Announces the tasks of a Citus group that affect other groups.
+/// Runs the Citus hooks around those tasks of the engine that affect other groups.
 final class CitusListener implements ServerListener {
 
     /// Hooks around the engine's tasks.
@@ -50,7 +50,8 @@ final class CitusListener implements ServerListener {
             hooks.beforePromotion();
         }
         return new TaskListener() {
-            // Not earlier: the preceding checkpoint may take long, and a restart may be refused.
+            // Queries are paused only now, because the preceding checkpoint may take long, and a restart may be
+            // refused.
             @Override
             public void beforeStop(TaskProgress progress) throws InterruptedException {
                 if (pauses) {

@@ -50,7 +50,7 @@ final class Coordinator implements AutoCloseable {
     private final Subscription ownChanges;
     private final Thread thread;
 
-    /// The `before_demote` events that wait for their turn, oldest first.
+    /// The `before_demote` events that wait for the handovers of other groups to end, oldest first.
     private final Map<Integer, Message> turns = new LinkedHashMap<>();
 
     /// The leaders that have announced that they accept writes. Their published status may be
@@ -152,7 +152,8 @@ final class Coordinator implements AutoCloseable {
         try {
             followEvents();
             compare(Group.coordinator(own, status.member()));
-            // Clients wait for a handover, and its next event would wait for the new connection.
+            // Look for new groups only outside a handover. Clients wait for a handover, and opening a DCS connection
+            // would delay its next event.
             if (inHandover().findAny().isEmpty()) {
                 groups.probe(readDeadline());
             }
@@ -161,12 +162,13 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    /// A planned stop waits for the handovers of all other groups, and its primary keeps serving
-    /// meanwhile. Citus locks the table for each change until it commits, so the group would pause
-    /// its queries only to wait, and after the cooldown Citus would terminate the other handover.
+    /// Applies the events that have arrived. A planned stop waits for the handovers of all other groups, and its
+    /// primary keeps serving meanwhile. Citus locks the table for each change until it commits. The group would
+    /// otherwise pause its queries only to wait for that lock, and after the cooldown Citus would terminate the other
+    /// handover.
     ///
-    /// A turn covers all databases. Otherwise two groups could each hold one, and wait for the
-    /// other.
+    /// A group waits until no other group has a handover in any database. Otherwise two groups could each hold the lock
+    /// in one database, and wait for each other.
     private void followEvents() throws InterruptedException {
         List<Message> arrived = new ArrayList<>();
         inbox.drainTo(arrived);
@@ -247,7 +249,7 @@ final class Coordinator implements AutoCloseable {
         tables.forEach((keeper, table) -> keeper.update(table, all, this::correction));
     }
 
-    /// The event for a new primary that has sent none.
+    /// Returns a substitute `after_promote` event for a group whose new primary has sent none.
     private GroupEvent correction(int group) {
         MemberName self = node.status().member().name();
         return GroupEvent.of(GroupEvent.Kind.AFTER_PROMOTE, group, self, timings());

@@ -37,7 +37,7 @@ final class CoordinatorNotifier implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(PlatformThreads.factory("citus-notifier"));
 
-    /// Used only on that thread.
+    /// The scheduled retry. Used only on the notifier's thread.
     private @Nullable Future<?> retry;
 
     CoordinatorNotifier(
@@ -72,8 +72,8 @@ final class CoordinatorNotifier implements AutoCloseable {
         }
     }
 
-    /// Replaces the pending retry: an `after_promote` that followed a later `before_demote` would
-    /// resume the queries to a primary that is stopping.
+    /// Sends an event, and cancels the pending retry of an earlier one. A retried `after_promote` that arrived after a
+    /// later `before_demote` would resume the queries to a primary that is stopping.
     private void attempt(GroupEvent event, Duration timeout, int attempts) {
         if (retry != null) {
             retry.cancel(false);

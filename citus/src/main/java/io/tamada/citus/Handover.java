@@ -35,7 +35,7 @@ final class Handover implements AutoCloseable {
     private @Nullable Step next;
     private boolean ended;
 
-    /// Starts with the first step.
+    /// Starts the thread with the first step.
     Handover(
             Step first,
             NodeMetadata.Source metadata,
@@ -51,7 +51,7 @@ final class Handover implements AutoCloseable {
         thread = PlatformThreads.start("citus-group-" + group, this::run);
     }
 
-    /// Adds a step. It replaces one that has not begun, because each step states the whole goal.
+    /// Adds a step. It replaces one that has not begun, because each step describes the complete target state.
     ///
     /// @return false if the handover has ended
     synchronized boolean offer(Step step) {

@@ -27,7 +27,7 @@ final class NodeTableKeeper {
     private final Differences differences;
     private final Map<Integer, Handover> handovers = new HashMap<>();
 
-    /// The groups whose primary's row is left alone in this cycle.
+    /// The groups whose primary's row is being changed, and is not corrected in this cycle.
     private final Set<Integer> changing = new HashSet<>();
 
     private @Nullable NodeMetadata reader;

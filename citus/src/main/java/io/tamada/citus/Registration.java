@@ -5,12 +5,12 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
-/// Adds and removes rows of `pg_dist_node`. Citus makes one such change at a time, contacts every
-/// primary for it, and may copy tables to a new one, so this runs apart from primary changes.
+/// Adds and removes rows of `pg_dist_node`. Citus makes one such change at a time, contacts every primary for it, and
+/// may copy tables to a new one, so this runs separately from primary changes.
 record Registration(NodeMetadata.Source metadata, Differences differences, List<Group> groups)
         implements Runnable {
 
-    /// Each step applies one change to a group.
+    /// The maximum number of changes to one group in one run.
     private static final int STEPS_MAX = 100;
 
     /// A failure in one group does not affect the others.

@@ -48,7 +48,7 @@ public final class HaAgent implements HaNode, AutoCloseable {
     private final EngineContext context;
     private final Engine engine;
 
-    /// When the local settings were last handed to the engine.
+    /// When the local settings were last passed to the engine.
     private volatile long reloadedNanos;
 
     HaAgent(EngineContext context, MemberSettings member, String software) {
@@ -108,7 +108,8 @@ public final class HaAgent implements HaNode, AutoCloseable {
         return ConfigDocument.of(root);
     }
 
-    /// Returns null while a task may be replacing the data.
+    /// Returns the system identifier of the local data; null if it is unknown, or while a task may be replacing the
+    /// data.
     private @Nullable SystemId dataInPlace() {
         HaStatus status = status();
         return status.task() != null && !status.postgres().isUp() ? null : status.systemId();
@@ -134,7 +135,7 @@ public final class HaAgent implements HaNode, AutoCloseable {
         reloadedNanos = context.time().nanos();
     }
 
-    /// Only a cycle that began after the last reload has passed that on to PostgreSQL.
+    /// A status reflects the last reload only if its HA cycle began after that reload.
     @Override
     public boolean hasApplied(HaStatus status) {
         return status.viewAtNanos() - reloadedNanos >= 0
@@ -251,7 +252,7 @@ public final class HaAgent implements HaNode, AutoCloseable {
         return engine.journal(most);
     }
 
-    /// For the REST API.
+    /// Returns the newest decisions with their complete input. Intended for the REST API.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
@@ -260,7 +261,7 @@ public final class HaAgent implements HaNode, AutoCloseable {
         return engine.recorded(most);
     }
 
-    /// For the REST API.
+    /// Returns the cluster state that this member has recorded. Intended for the REST API.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.

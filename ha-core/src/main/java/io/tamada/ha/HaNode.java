@@ -43,8 +43,8 @@ public interface HaNode {
         return request(request, _ -> {});
     }
 
-    /// Queues a request, and also reports the end of the task that it starts. A reinitialize is
-    /// answered long before that.
+    /// Queues a request, and also reports the end of the task that it starts. A reinitialize request is answered long
+    /// before its task ends.
     ///
     /// @param taskEnded runs on the engine's thread, and must return immediately. It is not called
     ///   if no task was started, or if the agent stops first
@@ -75,7 +75,8 @@ public interface HaNode {
         return List.of();
     }
 
-    /// Returns what this member knows of the cluster, for a peer that doubts its DCS.
+    /// Returns the cluster state that this member has recorded. A peer asks for it when it suspects that its DCS is
+    /// outdated.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
@@ -94,8 +95,8 @@ public interface HaNode {
 
     TimeSource time();
 
-    /// Whether the agent has begun to close its clients. Requests to the DCS and to other members
-    /// then fail, which says nothing about them.
+    /// Whether the agent has begun to close its clients. Requests to the DCS and to other members then fail, even if
+    /// those are healthy.
     default boolean isTerminating() {
         return false;
     }

@@ -16,7 +16,7 @@ import java.util.Map;
 ///   leader race
 /// @param outcome the result of executing the decision
 /// @param times the number of consecutive HA cycles with the same decision
-/// @param facts codes for programs, such as the `former_leader` of an election
+/// @param facts machine-readable details, such as the `former_leader` of an election
 public record JournalEntry(
         long sequence,
         Instant at,

@@ -49,7 +49,7 @@ public sealed interface OperatorRequest {
         NO_LEADER,
         IS_LEADER,
         STOPPING,
-        /// It cannot be tried in the present state, and nothing was done.
+        /// The request cannot be attempted in the member's present state, and nothing was changed.
         NOT_READY
     }
 }

@@ -6,8 +6,8 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.util.List;
 
-/// A tool's access to all clusters of one namespace. The clients that it opens share its threads
-/// and network connections, as far as the DCS allows. Thread-safe.
+/// A connection through which a tool, such as the CLI, reaches all clusters of one namespace. The clients that it opens
+/// share its threads and network connections, as far as the DCS allows. Thread-safe.
 public interface DcsConnection extends AutoCloseable {
 
     /// Opens a tool's client for one cluster. Closing it does not affect the other clients.
@@ -31,15 +31,17 @@ public interface DcsConnection extends AutoCloseable {
     /// The result of [#clusters].
     sealed interface Listing {
 
-        /// @param clusters sorted, each one once
+        /// The clusters were listed.
+        ///
+        /// @param clusters sorted, without duplicates
         record Seen(List<ClusterId> clusters) implements Listing {
             public Seen {
                 clusters = clusters.stream().distinct().sorted().toList();
             }
         }
 
-        /// The DCS rejects the credentials, or they do not allow reading the whole namespace. A
-        /// part of the list is never reported as [Seen].
+        /// The DCS rejects the credentials, or they do not allow reading the whole namespace. An incomplete list is
+        /// never reported as [Seen].
         record Denied(String problem) implements Listing {}
 
         /// The DCS did not serve the request.

@@ -74,7 +74,7 @@ public interface DistributedConfigStore extends AutoCloseable {
     /// @throws IllegalArgumentException if a value is invalid; nothing is changed then
     default void reload(ConfigDocument section) {}
 
-    /// Returns what the backend fails to maintain beside the keys, such as a service entry. They
+    /// Returns problems with what the backend maintains in addition to the keys, such as a service registration. They
     /// are published as alarms. Returns immediately.
     default List<Finding> problems() {
         return List.of();

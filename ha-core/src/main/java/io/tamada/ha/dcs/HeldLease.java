@@ -14,7 +14,7 @@ public final class HeldLease {
     private final long edgeNanos;
     private final long tenure;
 
-    /// For the engine alone.
+    /// Creates a lease. Only the engine may call this.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.

@@ -2,7 +2,7 @@ package io.tamada.ha.dcs;
 
 import io.tamada.ha.time.Deadline;
 
-/// The connection of a backend that has none of its own: each client connects by itself.
+/// The default [DcsConnection], for a backend that cannot share connections: each client opens its own.
 record SeparateClients(DcsProvider provider, Context context) implements DcsConnection {
 
     @Override

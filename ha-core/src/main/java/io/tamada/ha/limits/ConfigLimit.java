@@ -12,8 +12,8 @@ public final class ConfigLimit {
     public static final int CHARACTERS_MAX = 500_000;
     public static final int VALUES_MAX = 10_000;
 
-    /// What an agent can hold, which keeps several copies. They share the scalars, so an object or
-    /// a list counts double.
+    /// The largest number of values that an agent can read, given that it keeps several copies of the configuration.
+    /// The copies share the scalars, so an object or a list counts double.
     private static final int READABLE_MAX = 2 * Input.KEY_VALUES_MAX;
 
     /// The quotes and the separator of a key or a value.
@@ -47,13 +47,13 @@ public final class ConfigLimit {
                 : null;
     }
 
-    /// Whether the members read a configuration that is stored already.
+    /// Whether a configuration that is already in the DCS is small enough for the members to read.
     public static boolean isReadable(Map<String, @Nullable Object> config) {
         Size size = withoutPause(config);
         return size.values + size.containers <= READABLE_MAX;
     }
 
-    /// Returns about the length of its JSON form.
+    /// Returns the approximate length of the configuration as JSON.
     public static long characters(ConfigDocument config) {
         return withoutPause(config.root()).characters;
     }
@@ -89,7 +89,8 @@ public final class ConfigLimit {
                 + PUNCTUATION;
     }
 
-    /// The DCS holds JSON in ASCII, as Patroni writes it.
+    /// Returns the length of a character in the DCS, which holds JSON with non-ASCII characters escaped, as Patroni
+    /// writes it.
     private static int escapedLength(int character) {
         return switch (character) {
             case '"', '\\', '\n', '\r', '\t', '\b', '\f' -> 2;

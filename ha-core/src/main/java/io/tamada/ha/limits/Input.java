@@ -5,20 +5,20 @@ public final class Input {
 
     public static final int BYTES_MAX = 4_000_000;
 
-    /// The values of a YAML or JSON document. One of two bytes can take a hundred when it is
-    /// parsed, so the size alone does not protect the heap.
+    /// The maximum number of values in a YAML or JSON document. A value of two bytes can take a hundred once it is
+    /// parsed, so the size limit alone does not protect the heap.
     public static final int VALUES_MAX = 100_000;
 
-    /// The values of a JSON object in a DCS key, of which an agent keeps several copies.
+    /// The maximum number of values in the JSON of a DCS key. It is lower, because an agent keeps several copies.
     public static final int KEY_VALUES_MAX = 30_000;
 
-    /// The lines of a stored file or one of PostgreSQL's, for the same reason.
+    /// The maximum number of lines in a file that Tamada or PostgreSQL has written. It also protects the heap.
     public static final int LINES_MAX = 100_000;
 
-    /// The nesting depth of a configuration.
+    /// The maximum nesting depth of a configuration.
     public static final int DEPTH_MAX = 50;
 
-    /// What is wrong with an argument or a variable that [is garbled][#isGarbled].
+    /// The error text for an argument or environment variable that [is garbled][#isGarbled].
     public static final String GARBLED =
             "not valid UTF-8, or the locale is not installed; convert the text to UTF-8 and check LANG";
 

@@ -5,13 +5,13 @@ import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.settings.DynamicKeys;
 
-/// In the DCS, an absent `synchronous_mode` means off. In a user's file it is no request to lose
-/// commits, so it makes no cluster asynchronous.
+/// Keeps a cluster from becoming asynchronous by omission. In the DCS, an absent `synchronous_mode` means off. A user's
+/// file that leaves the setting out is not taken as consent to lose commits.
 public final class ReplicationChoice {
     private ReplicationChoice() {}
 
-    /// Whether a dynamic configuration names a mode, accepts a loss, or has synchronous standbys of
-    /// its own.
+    /// Whether a dynamic configuration chooses its replication explicitly: it sets `synchronous_mode`,
+    /// `maximum_lag_on_failover` or `synchronous_standby_names`.
     public static boolean isMadeIn(ConfigDocument dynamic) {
         return namesMode(dynamic)
                 || dynamic.at(DynamicKeys.MAXIMUM_LAG_ON_FAILOVER.name()) != null
@@ -26,9 +26,9 @@ public final class ReplicationChoice {
                 && !names.isBlank();
     }
 
-    /// Returns a file that replaces the whole configuration, with the synchronous mode and its
-    /// settings if it names no mode. A refusal would stop the programs that keep applying their
-    /// `bootstrap.dcs`.
+    /// Returns the replacement for the whole configuration. If it does not set `synchronous_mode`, the current
+    /// synchronous mode and its settings are carried over. Refusing it instead would break the programs that repeatedly
+    /// apply their `bootstrap.dcs`.
     public static ConfigDocument kept(ConfigDocument before, ConfigDocument replacement) {
         if (!hasSynchronousMode(before) || namesMode(replacement)) {
             return replacement;
@@ -49,7 +49,7 @@ public final class ReplicationChoice {
                 && !String.valueOf(commit).matches("(?i)local|off|false|no|0");
     }
 
-    /// A standby cluster keeps its mode for the time after its promotion.
+    /// Ignores `standby_cluster`, because a standby cluster's synchronous mode takes effect after its promotion.
     private static boolean hasSynchronousMode(ConfigDocument dynamic) {
         return !(ClusterSettings.of(dynamic.with("standby_cluster", null)).replication()
                 instanceof ReplicationMode.Asynchronous);

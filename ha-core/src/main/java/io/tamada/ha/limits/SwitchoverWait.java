@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /// allow for it.
 public final class SwitchoverWait {
 
-    /// How long our own clients wait for the outcome, unless their caller has less time.
+    /// How long Tamada's clients wait for the outcome, unless their caller sets a shorter timeout.
     public static final Duration OUTCOME = Duration.ofMinutes(15);
 
     private SwitchoverWait() {}
 
-    /// A request with a maximum gap is refused after this time, so it waits less long.
+    /// Returns the longest wait. It is shorter for a request with a maximum gap, which is refused when the time is up.
     public static Duration of(@Nullable Duration maxGap) {
         return Duration.ofSeconds(maxGap == null ? 60 : 20);
     }

@@ -6,10 +6,12 @@ import io.tamada.ha.model.internal.Values;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A dynamic configuration that another client has stored, and that is too large or not UTF-8.
+/// Handles a dynamic configuration that another client has stored, and that cannot be read because it is too large or
+/// not UTF-8.
 ///
-/// Members keep their last one. That of a new member is its `bootstrap.dcs`, with which it could be
-/// promoted in a pause or without all commits, so a few settings apply all the same.
+/// Members keep their last configuration. For a new member that is its `bootstrap.dcs`, under which it could be
+/// promoted in maintenance mode or without all commits. The settings that govern a promotion are therefore still taken
+/// from the DCS.
 public final class UnreadConfig {
 
     /// The settings that govern a promotion.
@@ -26,14 +28,14 @@ public final class UnreadConfig {
 
     public static final String REMEDY = "store a valid configuration with PUT /config";
 
-    /// Why a command cannot use it.
+    /// The error message of a command that needs the configuration.
     public static final String REFUSAL =
             "The config key is past a limit or not valid UTF-8, and is not read; " + REMEDY;
 
     private UnreadConfig() {}
 
-    /// Returns the last configuration with the settings that could be read. A pause never ends this
-    /// way, because the cluster would resume with settings that may be outdated.
+    /// Returns the last configuration, updated with the settings that could be read. This never ends maintenance mode,
+    /// because the cluster would resume with settings that may be outdated.
     public static ConfigDocument onto(ConfigDocument last, ConfigDocument unread) {
         ConfigDocument result = last;
         for (String name : unread.root().keySet()) {
@@ -47,7 +49,7 @@ public final class UnreadConfig {
 
     private static boolean applies(String name, @Nullable Object value, ConfigDocument last) {
         if (Input.isGarbled(String.valueOf(value))) {
-            // A source that cannot be reached is better than the promotion of a standby cluster.
+            // A standby cluster with a garbled source cannot replicate, but that is safer than promoting it.
             return name.equals("standby_cluster") && !ClusterSettings.of(last).isStandbyCluster();
         }
         return !name.equals("pause") || Values.bool(value).orElse(false);

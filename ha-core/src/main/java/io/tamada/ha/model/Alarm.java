@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 public record Alarm(
         String code, Severity severity, @Nullable Instant since, String message, String remedy) {
 
-    /// The codes of the faults that keep one member from its job. The cluster's writes stop only if
-    /// that member is the leader.
+    /// The codes of the faults that disable only one member. The cluster's writes stop only if that member is the
+    /// leader.
     private static final Set<String> MEMBER_FAULTS =
             Set.of(
                     "storage_fault",
@@ -72,12 +72,12 @@ public record Alarm(
         return severity == Severity.NOTE;
     }
 
-    /// Whether the member does not do its job as a primary or a standby.
+    /// Whether this alarm means that the member is not working as a primary or a standby.
     public boolean disablesMember() {
         return severity == Severity.CRITICAL || (!isNote() && MEMBER_FAULTS.contains(code));
     }
 
-    /// Returns this alarm as a member has it while another one leads.
+    /// Returns this alarm as a standby publishes it: a critical fault that affects only this member becomes a warning.
     public Alarm onStandby() {
         return severity == Severity.CRITICAL && MEMBER_FAULTS.contains(code)
                 ? new Alarm(code, Severity.WARNING, since, message, remedy)

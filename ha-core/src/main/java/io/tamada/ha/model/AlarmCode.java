@@ -12,7 +12,7 @@ import java.time.Duration;
 /// @param grace how long the condition can be part of planned work; until then it is a note
 public record AlarmCode(String id, Severity severity, String title, Duration grace) {
 
-    /// Long enough for a restart, a switchover or a reload of all members on a slow host.
+    /// A grace period that is long enough for a restart, a switchover or a reload of all members on a slow host.
     public static final Duration SHORT_GRACE = Duration.ofSeconds(30);
 
     public static final AlarmCode STORAGE_FAULT =
@@ -122,7 +122,7 @@ public record AlarmCode(String id, Severity severity, String title, Duration gra
     /// Stands for an alarm that has no code of its own.
     public static final AlarmCode OTHER = warning("other", "Alarm without a code");
 
-    /// A code whose findings have their severity at once.
+    /// Creates a code without a grace period.
     public AlarmCode(String id, Severity severity, String title) {
         this(id, severity, title, Duration.ZERO);
     }
@@ -139,7 +139,7 @@ public record AlarmCode(String id, Severity severity, String title, Duration gra
         return new AlarmCode(id, Severity.CRITICAL, title);
     }
 
-    /// Returns this code for a condition that needs a person only if it lasts for the given time.
+    /// Returns this code with a grace period: its findings are notes until they have lasted for the given time.
     public AlarmCode after(Duration time) {
         return new AlarmCode(id, severity, title, time);
     }

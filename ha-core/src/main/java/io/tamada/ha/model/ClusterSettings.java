@@ -66,8 +66,8 @@ public record ClusterSettings(
         return new Reader(document).crossSite();
     }
 
-    /// Returns `archived_timeline`, up to which an operator vouches for the backups. A number above
-    /// the current timeline counts as 0, because a major upgrade begins again with timeline 1.
+    /// Returns `archived_timeline`, the timeline up to which an operator has confirmed that the backups can be
+    /// restored. A number above the current timeline counts as 0, because a major upgrade begins again with timeline 1.
     public int archivedTimeline(Timeline current) {
         long confirmed = new Reader(document).amount(DynamicKeys.ARCHIVED_TIMELINE);
         return confirmed > current.value() ? 0 : (int) confirmed;
@@ -78,13 +78,14 @@ public record ClusterSettings(
         return of(document, new Reader(document));
     }
 
-    /// Every value is read whatever the others are, so that no change uncovers an old mistake.
+    /// Every value is validated even if other settings make it irrelevant, so that a later change cannot expose an old
+    /// mistake.
     private static ClusterSettings of(ConfigDocument document, Reader r) {
         HaTimings.Adjusted timings = r.timings();
         r.problems.addAll(timings.notes());
         r.tolerated.addAll(timings.notes());
         ReplicationMode replication = r.replication();
-        // These are read on demand, and here only for their problems.
+        // These settings are parsed on demand. Reading them here reports their problems.
         var _ = r.standbyTimeout();
         var _ = r.crossSite();
         r.checkShapes();
@@ -118,8 +119,8 @@ public record ClusterSettings(
         return of(document, r).problems().stream().filter(p -> !r.tolerated.contains(p)).toList();
     }
 
-    /// Returns the [#problems()] of a document by the name of their setting. It is empty for
-    /// timings that were adjusted to each other.
+    /// Returns the [#problems()] of a document by the name of their setting. The name is empty for timings that were
+    /// adjusted to be consistent.
     public static Map<String, List<String>> problemsBySetting(ConfigDocument document) {
         Reader r = new Reader(document);
         return of(document, r).problems().stream()
@@ -137,7 +138,7 @@ public record ClusterSettings(
         private final ConfigDocument document;
         private final List<String> problems = new ArrayList<>();
 
-        /// The problems that are no reason to refuse a change.
+        /// The problems for which a configuration change is not refused.
         private final List<String> tolerated = new ArrayList<>();
 
         /// The setting that each problem is about.
@@ -160,7 +161,7 @@ public record ClusterSettings(
                     timing(DynamicKeys.RETRY_TIMEOUT, profile.retryTimeout()));
         }
 
-        /// A value below the minimum is raised later.
+        /// Reads a timing without checking its minimum, to which [HaTimings#adjusted] raises it.
         private long timing(Key.Amount key, long ofProfile) {
             return checked(key, key.name(), ofProfile, 0);
         }
@@ -203,8 +204,8 @@ public record ClusterSettings(
                     name,
                     "%s is not %s of at least %s%s: using %s"
                             .formatted(raw, form, min, limit, fallback));
-            // Operators and playbooks write 0 or -1 for a setting that their user has left out.
-            // A timing has a rule of its own.
+            // Kubernetes operators and Ansible playbooks write 0 or -1 for a setting that their user has left out.
+            // Timings are excluded here, because they are raised to their minimum.
             if (min == key.min()
                     && read.isPresent()
                     && Set.of(0L, -1L).contains(read.getAsLong())) {
@@ -283,7 +284,7 @@ public record ClusterSettings(
             return isOn(DynamicKeys.FAILSAFE_MODE) ? FailsafeMode.ALL : FailsafeMode.OFF;
         }
 
-        /// Reports the sections and lists that are ignored because they are something else.
+        /// Reports the sections and lists that are ignored because their value has the wrong type.
         void checkShapes() {
             SLOT_KEYS.forEach(key -> checkShape(key, Map.class, "a mapping"));
             checkShape("ignore_slots", List.class, "a list");
@@ -354,7 +355,7 @@ public record ClusterSettings(
             return result;
         }
 
-        /// As in Patroni, an empty attribute of a slot restricts nothing.
+        /// As in Patroni, an empty attribute counts as not set.
         private static @Nullable String attribute(Map<?, ?> map, String key) {
             return Values.isUnset(map.get(key)) ? null : text(map, key);
         }

@@ -4,10 +4,10 @@ import io.tamada.ha.model.Alarm.Severity;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Something that a check has found, and what to do about it. Its source reports it for as long as
-/// it lasts. The agent publishes its own findings as [Alarm]s.
+/// A problem that a check has found, and what to do about it. The check reports it for as long as it lasts. The agent
+/// publishes its own findings as [Alarm]s.
 ///
-/// @param severity that of the code, unless the circumstances call for another
+/// @param severity usually that of the code, but a check may choose another
 /// @param subject the member, setting or other thing that it is about; empty for the member or
 ///   cluster that was checked
 /// @param message what is wrong, with the real error

@@ -97,7 +97,7 @@ public record MemberStatus(
         return extra.waitsForLease();
     }
 
-    /// Whether the standby is about to restart on its own initiative, or has not streamed since.
+    /// Whether the standby is about to restart on its own initiative, or has done so and is not streaming again yet.
     public boolean claimsRestart() {
         return extra.claimsRestart();
     }
@@ -107,8 +107,8 @@ public record MemberStatus(
         return extra.lacksWal();
     }
 
-    /// Whether this is a standby that must get no reads, because it does not follow the leader. The
-    /// tag alone may be the user's, on a standby whose data is right.
+    /// Whether Tamada has taken this standby out of read balancing because it does not follow the leader. The
+    /// `noloadbalance` tag alone does not show that, because the user may have set it on a healthy standby.
     public boolean isWithheld() {
         return tags.noLoadBalance()
                 && software() != null

@@ -12,8 +12,8 @@ public sealed interface PeerAnswer {
     /// @param position the end of its WAL; zero if not reported
     /// @param timeline null if not reported
     /// @param watchdogFailed whether it cannot be promoted, for any reason
-    /// @param leaseGeneration the lease whose end caused it to stop its WAL receiver; positions of
-    ///   the same generation are final and comparable. Null if not reported, as with Patroni
+    /// @param leaseGeneration identifies the leader lease after whose end the peer stopped its WAL receiver; positions
+    ///     of the same generation are final and comparable. Null if not reported, as with Patroni
     /// @param replaying whether it is still replaying the WAL it had at startup, so that it has
     ///   more WAL than its position shows
     /// @param lineage the history that the position belongs to
@@ -40,7 +40,7 @@ public sealed interface PeerAnswer {
         }
     }
 
-    /// The peer reported no WAL position.
+    /// The peer is unreachable, or responded without a WAL position.
     ///
     /// @param withoutData whether its agent responded that it has no data
     /// @param responded whether its agent responded

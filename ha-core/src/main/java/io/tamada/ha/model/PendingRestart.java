@@ -25,14 +25,14 @@ public record PendingRestart(Map<String, Change> reasons) {
         return !reasons.isEmpty();
     }
 
-    /// Whether it lowers a limit that a standby needs at least as high as its primary. The primary
-    /// must then restart before the standbys can apply it.
+    /// Whether a change lowers a parameter that must be at least as high on a standby as on the primary, such as
+    /// `max_connections`. The primary must then restart before the standbys can apply it.
     public boolean lowersSharedLimit() {
         return reasons.keySet().stream()
                 .anyMatch(name -> isSharedLimit(name) && increase(name) < 0);
     }
 
-    /// Whether it has any other change, which a standby should try before the primary does.
+    /// Whether there is a change of any other kind, for which the standbys should restart before the primary.
     public boolean beginsWithStandbys() {
         return reasons.keySet().stream()
                 .anyMatch(name -> !isSharedLimit(name) || increase(name) > 0);

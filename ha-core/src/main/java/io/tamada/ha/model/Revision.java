@@ -3,8 +3,8 @@ package io.tamada.ha.model;
 /// An opaque version of a key. Revisions can be compared only for equality, and only within one
 /// DCS.
 ///
-/// @param isOfContent whether it stands for a value and not for a write, and so returns when the
-///   same value is written again
+/// @param isOfContent whether it is a digest of the value instead of a counter of writes, so that writing the same
+///     value again gives the same revision
 public record Revision(String value, boolean isOfContent) {
 
     public Revision(String value) {
@@ -15,7 +15,7 @@ public record Revision(String value, boolean isOfContent) {
         return new Revision(Long.toString(value));
     }
 
-    /// For a DCS that counts no writes of the key.
+    /// Returns a revision for a DCS that does not count the writes of the key.
     public static Revision ofContent(String digest) {
         return new Revision(digest, true);
     }

@@ -34,7 +34,7 @@ public record StandbyCluster(
         createReplicaMethods = List.copyOf(createReplicaMethods);
     }
 
-    /// A source with at most one port, which sees the name of the member that streams from it.
+    /// Creates a section with at most one port and without an `application_name`.
     public StandbyCluster(
             @Nullable String host,
             @Nullable Integer port,

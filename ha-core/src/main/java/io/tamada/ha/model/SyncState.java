@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// The `/sync` key: the members that are known to have every acknowledged commit.
 ///
 /// @param leader the primary that wrote the key; null if synchronous replication is not active
-/// @param standbys the voters, sorted
-/// @param quorum the number of other voters that a candidate must reach; 0 in priority mode
+/// @param standbys the synchronous standbys, sorted
+/// @param quorum the number of other listed standbys that a candidate must reach; 0 in priority mode
 public record SyncState(@Nullable MemberName leader, SortedSet<MemberName> standbys, int quorum) {
 
     /// An empty key, under which the asynchronous rules apply.
@@ -44,7 +44,7 @@ public record SyncState(@Nullable MemberName leader, SortedSet<MemberName> stand
         return standbys.stream().anyMatch(name::sameStandby);
     }
 
-    /// Whether the member is the leader or a voter.
+    /// Whether the member is the leader or one of the synchronous standbys.
     public boolean includes(MemberName name) {
         return isLeader(name) || lists(name);
     }

@@ -1,14 +1,14 @@
 package io.tamada.ha.port;
 
-/// What a WAL archive may hold that a standby lacks, and so how long its promotion waits for an
-/// archive that does not answer.
+/// How much WAL a standby may lack that the archive has. This determines how long its promotion waits for an archive
+/// that does not respond.
 public enum ArchiveNeed {
-    /// No acknowledged commit: the standby has them all.
+    /// The standby has all acknowledged commits.
     NONE,
 
-    /// Only the latest commits, whose loss `maximum_lag_on_failover` accepts.
+    /// The standby may lack only the latest commits, whose loss `maximum_lag_on_failover` accepts.
     LATEST_COMMITS,
 
-    /// Any amount of WAL.
+    /// The standby may lack any amount of WAL.
     UNKNOWN
 }

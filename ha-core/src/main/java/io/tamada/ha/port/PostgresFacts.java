@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a [PostgresControl] knows beside the state of the server.
+/// What a [PostgresControl] knows in addition to the result of a probe.
 public final class PostgresFacts {
     private final @Nullable StorageFault storageFault;
     private final @Nullable MissingWal missingWal;
@@ -116,33 +116,33 @@ public final class PostgresFacts {
         return origin;
     }
 
-    /// Whether commits wait for a synchronous standby that is behind another standby. Without it, a
-    /// stalled standby is replaced only when its connection or its member key ends.
+    /// Whether commits wait for a synchronous standby that is behind another standby. If a control does not report
+    /// this, a stalled standby is replaced only when its connection or its member key ends.
     public boolean commitsWait() {
         return commitsWait;
     }
 
-    /// Whether the default of a role or a database may keep commits from waiting for a synchronous
-    /// standby. A failover then applies `maximum_lag_on_failover` to all WAL.
+    /// Whether a setting of a role or a database may keep commits from waiting for a synchronous standby. A failover
+    /// then applies `maximum_lag_on_failover` to all WAL.
     public boolean asynchronousDefaults() {
         return asynchronousDefaults;
     }
 
-    /// Returns the logical slots that outlive a failover, and whose consumers can get changes
-    /// before the synchronous standbys do, now or after a restart of this server as a standby; null
-    /// if the server was not last seen as a primary.
+    /// Returns the logical slots that survive a failover and whose consumers can receive changes before the synchronous
+    /// standbys do, either now or after a restart of this server as a standby; null if the server was not last seen as
+    /// a primary.
     public @Nullable List<String> slotsAhead() {
         return slotsAhead;
     }
 
-    /// Returns a standby's copies of logical slots that only a new copy can bring up to date. They
-    /// stay until then, because a promotion could still use them.
+    /// Returns a standby's copies of logical slots that can be brought up to date only by copying them again. They are
+    /// kept until then, because they could still be used after a promotion.
     public List<String> outdatedSlots() {
         return outdatedSlots;
     }
 
-    /// Returns what keeps the agent from reading the state of the data or from starting the server;
-    /// null for nothing. Without it, a control file that could not be read counts as damaged.
+    /// Returns the fault that keeps the agent from reading the state of the data or from starting the server; null if
+    /// there is none. If none is reported, a control file that could not be read is considered damaged.
     public @Nullable HostFault hostFault() {
         return hostFault;
     }
@@ -172,19 +172,19 @@ public final class PostgresFacts {
         return lastUpstream;
     }
 
-    /// Returns the redo point of the running server's last checkpoint or restartpoint; null if it
-    /// is unknown. Without it, slots do not retain the WAL that a rewind needs.
+    /// Returns the redo point of the running server's last checkpoint or restartpoint; null if it is unknown, in which
+    /// case slots do not retain the WAL that a rewind needs.
     public @Nullable Lsn redo() {
         return redo;
     }
 
-    /// Returns null unless the disk for WAL is about to be full.
+    /// Returns the shortage of space for WAL; null unless that file system is about to be full.
     public @Nullable WalShortage walShortage() {
         return walShortage;
     }
 
-    /// Returns what is remembered about the replication slots; null if the control keeps no record.
-    /// Every slot that is not in `ignore_slots` is then taken to be managed.
+    /// Returns the stored record of the replication slots; null if the control keeps none. Every slot that is not in
+    /// `ignore_slots` is then considered managed.
     public @Nullable SlotRecord slotRecord() {
         return slotRecord;
     }
@@ -200,8 +200,8 @@ public final class PostgresFacts {
         return walGap;
     }
 
-    /// Whether a bootstrap by this member would bring back existing data, instead of creating an
-    /// empty cluster. The other members then leave the bootstrap to it.
+    /// Whether a bootstrap by this member would restore existing data, instead of creating an empty cluster. The other
+    /// members then leave the bootstrap to it.
     public boolean restores() {
         return restores;
     }
@@ -245,7 +245,7 @@ public final class PostgresFacts {
         return "PostgresFacts" + values();
     }
 
-    /// Collects the facts. The journal stores each under the name of its method here.
+    /// Collects the facts. The journal stores each fact under the name of its builder method.
     public static final class Builder {
         private @Nullable StorageFault storageFault;
         private @Nullable MissingWal missingWal;

@@ -31,7 +31,7 @@ public sealed interface PostgresOrder {
     /// Starts a checkpoint on a separate thread and returns immediately.
     record StartCheckpoint() implements PostgresOrder {}
 
-    /// Resumes paused WAL replay, and ends the queries for which it waits.
+    /// Resumes paused WAL replay, and ends the queries that block it.
     record ResumeReplay() implements PostgresOrder {}
 
     /// Applies the role that the lease gives the running server: writes the configuration for that

@@ -8,11 +8,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// What a member remembers about the replication slots of its server. That no member or setting
-/// needs a slot does not show whose it is, and that the DCS does not list a slot does not show that
-/// it never existed.
+/// What a member remembers about the replication slots of its server. The current state is not enough: a slot that no
+/// member or setting needs may belong to the user, and a slot that the DCS does not list may have existed earlier.
 ///
-/// @param managed the slots that were once a member's or in the configuration
+/// @param managed the slots that have belonged to a member or have been in the configuration
 /// @param ofPrimary the other slots that the server has, or had, as a primary
 /// @param existed the permanent logical slots that have existed on any member
 public record SlotRecord(Set<String> managed, Set<String> ofPrimary, Set<String> existed) {
@@ -40,7 +39,8 @@ public record SlotRecord(Set<String> managed, Set<String> ofPrimary, Set<String>
         return new SlotRecord(nowManaged, ofPrimary, nowExisted);
     }
 
-    /// Returns the record after a probe. The name of a slot that is gone is free for anybody.
+    /// Returns the record after a probe. A slot that no longer exists is forgotten, so that the user can reuse its
+    /// name.
     public SlotRecord seen(LocalPostgres postgres, ClusterSettings settings) {
         LocalPostgres.Server server = postgres.running();
         if (server == null) {

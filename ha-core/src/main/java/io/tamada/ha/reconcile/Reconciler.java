@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Tracks the differences between wanted and observed state for one kind of managed object.
 ///
-/// Only an observation ends a difference; an order that succeeded does not. Attempts are spaced by
-/// a growing delay, each new error is logged once, and a difference that outlasts the grace period
-/// is a [Finding] that carries the last error.
+/// A difference ends only when a comparison no longer finds it, not when a correction reports success. Attempts are
+/// spaced by a growing delay, each new error is logged once, and a difference that outlasts the grace period becomes a
+/// [Finding] with the last error.
 ///
-/// It has no thread: the owner calls [#reconcile] periodically. An owner whose orders complete
-/// elsewhere calls [#observed] and [#failed] itself. It is thread-safe, and holds no lock while a
-/// step runs. A subject is any key that identifies one object, such as a slot name.
+/// It has no thread: the owner calls [#reconcile] periodically. An owner whose corrections complete elsewhere calls
+/// [#observed] and [#failed] itself. It is thread-safe, and holds no lock while a step runs. A subject is any key that
+/// identifies one object, such as a slot name.
 public final class Reconciler {
 
     private static final System.Logger LOG = System.getLogger(Reconciler.class.getName());
@@ -30,15 +30,14 @@ public final class Reconciler {
 
     /// Reads the actual state and compares it with the wanted state.
     public interface Comparison {
-        /// Returns a clause that names the object and how it differs; null if it is as wanted. A
-        /// different text is attempted at once, so it must not contain a figure that keeps
-        /// changing.
+        /// Returns a clause that names the object and how it differs; null if it is as wanted. A changed text resets
+        /// the retry delay, so it must not contain a number that keeps changing.
         @Nullable String difference() throws Exception;
     }
 
     /// Attempts to remove a difference.
     public interface Order {
-        /// Returns the error; null if the order was accepted.
+        /// Returns the error; null if the correction was accepted.
         @Nullable String give() throws Exception;
     }
 
@@ -55,7 +54,7 @@ public final class Reconciler {
     private final String remedy;
     private final Map<String, Difference> differences = new TreeMap<>();
 
-    /// @param grace how long a difference is normal
+    /// @param grace how long a difference may last before it is reported
     public Reconciler(TimeSource time, AlarmCode code, Duration grace, String remedy) {
         this.time = time;
         this.code = code;
@@ -63,8 +62,8 @@ public final class Reconciler {
         this.remedy = remedy;
     }
 
-    /// Compares, gives the order if there is a difference and an attempt is due, and compares
-    /// again. An exception from either step counts as a failed attempt.
+    /// Compares, applies the correction if there is a difference and an attempt is due, and compares again. An
+    /// exception from either step counts as a failed attempt.
     ///
     /// @return whether the subject was observed to be as wanted
     public boolean reconcile(String subject, Comparison comparison, Order order)
@@ -77,7 +76,7 @@ public final class Reconciler {
                 return false;
             }
             String error = order.give();
-            // An order whose response was lost may have taken effect.
+            // A correction whose response was lost may have taken effect.
             if (observed(subject, comparison.difference())) {
                 return true;
             }
@@ -110,7 +109,7 @@ public final class Reconciler {
 
     /// Records an attempt that left the difference in place, and delays the next one.
     ///
-    /// @param error null if the order was accepted, but has had no effect yet
+    /// @param error null if the correction was accepted, but has had no effect yet
     public synchronized void failed(String subject, @Nullable String error) {
         if (!differences.containsKey(subject)) {
             observed(subject, subject + " could not be checked or updated");
@@ -153,7 +152,7 @@ public final class Reconciler {
         differences.keySet().retainAll(subjects);
     }
 
-    /// Returns the differences that last, ordered by subject.
+    /// Returns a finding for each difference that has outlasted the grace period, ordered by subject.
     public synchronized List<Finding> problems() {
         return differences.values().stream()
                 .filter(difference -> difference.graceEnds().hasPassed())

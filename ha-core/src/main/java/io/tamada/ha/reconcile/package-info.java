@@ -1,5 +1,5 @@
-/// How the agent keeps what it manages in the wanted state: compare, order, read back, retry, and
-/// report a difference that lasts.
+/// Keeps managed objects in the wanted state: compares, corrects, reads back, retries, and reports a difference that
+/// persists.
 @NullMarked
 package io.tamada.ha.reconcile;
 

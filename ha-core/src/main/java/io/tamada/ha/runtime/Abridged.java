@@ -1,13 +1,13 @@
 package io.tamada.ha.runtime;
 
-/// Bounds the texts that are kept, published or logged again and again. A text that lists slots or
-/// quotes a program grows with the user's data.
+/// Limits the length of texts that are stored, published or logged repeatedly. A text that lists slots or quotes a
+/// program's output grows with the user's data.
 final class Abridged {
     private static final int LENGTH_MAX = 2_000;
 
     private Abridged() {}
 
-    /// Keeps both ends: the cause of an error usually comes last.
+    /// Removes the middle of a long text. The end is kept, because the cause of an error usually comes last.
     static String text(String text) {
         return text.length() <= LENGTH_MAX
                 ? text

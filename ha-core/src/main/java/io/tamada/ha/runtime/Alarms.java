@@ -36,10 +36,10 @@ final class Alarms {
     /// How long a failed reinitialization is reported. The member may work correctly without it.
     private static final Duration FAILED_COPY = Duration.ofHours(1);
 
-    /// The maximum number of alarms with one code. The log of their source has all of them.
+    /// The maximum number of alarms with one code. The component that reports them logs all of them.
     private static final int SAME_CODE_MAX = 10;
 
-    /// The same for the text.
+    /// The maximum number of alarms with one code in the combined text.
     private static final int TEXTS_MAX = 3;
 
     /// The minimum interval for logging the same alarm, which may recur with each retry.
@@ -47,7 +47,7 @@ final class Alarms {
 
     private static final Pattern NUMBERS = Pattern.compile("\\b\\d+\\b");
 
-    /// The policy does not know the name of its cluster.
+    /// The placeholder for the cluster name in a remedy. The policy writes it, because it does not know the name.
     private static final Pattern CLUSTER = Pattern.compile("(tamadactl [a-z-]+) CLUSTER\\b");
 
     private final System.Logger log;
@@ -81,7 +81,7 @@ final class Alarms {
         }
     }
 
-    /// Lists causes before their consequences.
+    /// Returns the alarms of one HA cycle, causes before their consequences.
     ///
     /// @param reported the problems that PostgreSQL's control, the DCS and other sources report
     List<Alarm> of(Observation seen, Step step, LocalPostgres postgres, List<Finding> reported) {
@@ -118,7 +118,7 @@ final class Alarms {
         return alarms;
     }
 
-    /// A former primary that may still accept writes puts data at risk, so it does not count.
+    /// A former primary that may still accept writes puts data at risk, so it is not treated as a standby.
     private static boolean isStandby(Observation seen) {
         return seen.anotherLeads(seen.viewOrEmpty()) && !seen.postgres().mayAcceptWrites();
     }
@@ -155,7 +155,8 @@ final class Alarms {
         return alarm.is(AlarmCode.DCS_UNREACHABLE) || alarm.is(AlarmCode.DCS_NO_MAJORITY);
     }
 
-    /// Durations and sizes change in every cycle while the problem stays the same.
+    /// Removes the numbers from a message, because durations and sizes change in every cycle while the problem stays
+    /// the same.
     static String withoutNumbers(String text) {
         return NUMBERS.matcher(text).replaceAll("");
     }

@@ -10,8 +10,8 @@ import java.util.Objects;
 /// agent's own line, which carries the rule ID.
 final class CompatibleLog {
 
-    /// A restart of the DCS causes this too, so it is an error only with the alarm. [Alarms] logs
-    /// that one.
+    /// Patroni's line for a failed DCS request. It is logged as a warning, because a restart of the DCS causes it too.
+    /// [Alarms] logs it as an error once the outage becomes an alarm.
     static final String DCS_FAILS = "Error communicating with DCS";
 
     private final System.Logger log;

@@ -74,7 +74,8 @@ final class DecisionExecutor {
             case Decision.AskPeers(_, var asked) -> {
                 Map<MemberName, PeerAnswer> answers = ask(asked, seen);
                 if (answers == null) {
-                    // The election is over. Nothing that it has collected may outlive its view.
+                    // Another member has won the election. Discard the evidence, which belongs to the earlier view of
+                    // the DCS.
                     observer.readAgain();
                     observer.postgresChanged();
                     return Evidence.NONE;
@@ -260,7 +261,7 @@ final class DecisionExecutor {
 
     // ---- peers
 
-    /// @return null if they were asked in an election that has ended
+    /// @return the responses of the peers; null if they were asked for an election that has ended meanwhile
     private @Nullable Map<MemberName, PeerAnswer> ask(Collection<Peer> asked, Observation seen)
             throws InterruptedException {
         boolean elects =

@@ -10,8 +10,8 @@ import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.policy.HaPolicy;
 import io.tamada.ha.policy.Observation;
 
-/// Has the policy decide once on an imagined switchover to this standby, and discards the result.
-/// The JVM then loads and links the election rules now, and not while clients wait for a primary.
+/// Warms up the election code. It runs the policy once on a simulated switchover to this standby, and discards the
+/// result. The JVM then loads and links the election rules now, and not while clients wait for a primary.
 final class ElectionRehearsal {
 
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");

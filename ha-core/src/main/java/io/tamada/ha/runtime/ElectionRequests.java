@@ -15,7 +15,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the status requests of an election, and gives them up when another member has won it.
+/// Sends the status requests of an election, and cancels them when another member has won it.
 ///
 /// A request to a lost host takes its whole timeout. Meanwhile the new leader's commits may be
 /// waiting for this member to follow it.
@@ -60,7 +60,7 @@ final class ElectionRequests {
         }
     }
 
-    /// What is read here never becomes the view of the election, whose other facts are older.
+    /// The view that is read here is not used for the election, because the election's other inputs are older.
     private boolean hasLeader(Deadline by) throws InterruptedException {
         return context.store().readRecent(by) instanceof ReadResult.Seen(ClusterView view)
                 && !view.isLeaderless();

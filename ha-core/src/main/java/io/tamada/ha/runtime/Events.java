@@ -23,7 +23,7 @@ final class Events {
         return () -> listeners.remove(listener);
     }
 
-    /// Fixes the place of an event in the order. It reaches the listeners with the next [#deliver].
+    /// Queues an event, which fixes its position in the order. The next [#deliver] passes it to the listeners.
     void add(HaEvent event) {
         queued.add(event);
     }

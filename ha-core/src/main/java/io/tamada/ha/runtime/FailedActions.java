@@ -16,10 +16,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reports the actions that fail in one HA cycle after another.
+/// Reports the actions that fail in consecutive HA cycles.
 ///
-/// The policy compares and retries: it repeats an action for as long as it observes a difference. A
-/// cycle without the failure therefore ends it.
+/// The policy repeats an action for as long as it is needed. A cycle in which the action does not fail therefore ends
+/// the report.
 final class FailedActions {
 
     private static final Duration GRACE = Duration.ofSeconds(15);
@@ -66,7 +66,7 @@ final class FailedActions {
                 kind.failed(subject, Abridged.text(error));
                 failed.add(subject);
             } else if (outcome instanceof Outcome.OfWrite(WriteResult.Refused(String reason))) {
-                // A single refusal is a lost race, and is not logged as an error.
+                // A single refusal means that another writer was faster, and is not logged as an error.
                 writes.observed(subject, "the DCS refuses the action " + subject + ": " + reason);
                 failed.add(subject);
             }

@@ -24,7 +24,7 @@ final class LeaseRenewer {
     private static final Duration IDLE = Duration.ofHours(1);
     private static final Duration FENCE = Duration.ofSeconds(2);
 
-    /// A DCS under load may need this long.
+    /// The shortest useful timeout of a renewal. A DCS under load may need this long.
     private static final Duration SHORTEST_CALL = Duration.ofMillis(200);
 
     /// How long the loop has to act after a refusal. This is short because another member may
@@ -44,7 +44,7 @@ final class LeaseRenewer {
         /// Called after a renewal, which must be published to the other members.
         default void renewed() {}
 
-        /// Called once when the authority is about to end. Returns immediately.
+        /// Called once when the lease or failsafe consent is about to expire. Returns immediately.
         default void expires() {}
 
         /// Called before and after fencing. Returns immediately.
@@ -66,7 +66,7 @@ final class LeaseRenewer {
     /// When PostgreSQL must no longer accept writes; null if there is no such deadline.
     private @Nullable Long end;
 
-    /// The expiry of the lease at the last step. A lease can begin and end between two steps.
+    /// The expiry of the lease at the last step, which reveals a lease that began and ended between two steps.
     private @Nullable Long knownEdge;
 
     private long fencedEnd;
@@ -125,17 +125,17 @@ final class LeaseRenewer {
         if (now - keeper.renewalDueNanos() < 0) {
             return Math.min(keeper.renewalDueNanos(), guardAt);
         }
-        // A loop that is blocked on a failed disk will not release the lease, and nothing is gained
-        // by keeping it.
+        // A leader that is stepping down after a failure stops renewing sooner. Its loop may be blocked on a failed
+        // disk and unable to release the lease, and nothing is gained by keeping it.
         if (now - loop.lastCycleNanos() > loop.ttl().toNanos() / (loop.givesUp() ? 3 : 1)) {
             return Math.min(now + retry().toNanos(), guardAt);
         }
         return renew(guardAt);
     }
 
-    /// The deadline advances with every renewal and consent. A past deadline still applies, because
-    /// this thread may be late after a host suspend or CPU starvation. A lease that was released
-    /// before its expiry leaves no deadline.
+    /// Returns when PostgreSQL must stop accepting writes. The deadline advances with every renewal and consent. A past
+    /// deadline still applies, because this thread may be late after a host suspend or CPU starvation. A lease that was
+    /// released before its expiry leaves no deadline.
     private @Nullable Long endAsOf(long now) {
         Long edge = keeper.edgeNanos();
         Long before = edge == null || edge.equals(knownEdge) ? end : edge;

@@ -44,7 +44,8 @@ final class MemberPublisher {
     /// @param view the DCS state in this cycle
     /// @param now the status to publish
     /// @param leads whether lease renewals already keep the session alive
-    /// @param by the deadline of each request; on a slow link, two do not fit into one
+    /// @param by supplies a new deadline for each request, because on a slow link two requests do not fit into one
+    ///     timeout
     void publish(
             ClusterView view,
             MemberStatus now,

@@ -227,8 +227,8 @@ final class Observer {
         return seen;
     }
 
-    /// The host may have been suspended since it read the DCS. Within one ttl another member's
-    /// lease may have begun and expired, so an older view of the leader key proves nothing.
+    /// Treats the DCS as unreachable if its last response is older than the ttl, as after a host suspend. Another
+    /// member's lease may have begun and expired in that time, so the old view of the leader key proves nothing.
     private void discardStaleView(long now) {
         if (store instanceof StoreAnswer.Seen && isViewStale(now)) {
             store = new StoreAnswer.Silent("the last response is older than ttl");
@@ -261,7 +261,7 @@ final class Observer {
         renewals.record(memory.cluster().heartbeat());
     }
 
-    /// Returns what this member knows of the cluster. Thread-safe.
+    /// Returns this member's records of the cluster state. Thread-safe.
     StoredRecords records() {
         return records;
     }
@@ -277,13 +277,13 @@ final class Observer {
         return renewals.mayBeRenewal(now);
     }
 
-    /// Returns the authority as of now, with the latest renewal. Thread-safe.
+    /// Returns this member's current right to accept writes, including the latest renewal. Thread-safe.
     WriteAuthority authority() {
         LeaseKeeper keeper = context.keeper();
         return WriteAuthority.of(keeper.current(), keeper.wasRefused(), leaseState);
     }
 
-    /// Returns when the authority ends; null if there is none.
+    /// Returns when the right to accept writes expires; null if this member has none.
     @Nullable Long expiryNanos() {
         WriteAuthority authority = authority();
         return authority.isNone() ? null : authority.untilNanos();

@@ -24,7 +24,8 @@ final class RecheckedStatus {
     static HaStatus of(HaStatus last, EngineContext context) throws InterruptedException {
         Deadline by = Deadline.after(context.time(), TIMEOUT);
         if (last.postgres() instanceof LocalPostgres.Primary seen) {
-            // Without a response it stays a primary, which keeps the others from taking over.
+            // A primary that does not respond is still reported as a primary, which keeps the other members from taking
+            // over.
             LocalPostgres now = context.postgres().recheck(seen, by);
             return now == null ? last : with(last, now, null);
         }
@@ -36,7 +37,7 @@ final class RecheckedStatus {
                             now.position().equals(seen.position()) ? last.generation() : null)
                     : with(last, NO_POSITION, null);
         }
-        // No other state counts as a vote.
+        // In no other state is the position used in an election.
         return last;
     }
 

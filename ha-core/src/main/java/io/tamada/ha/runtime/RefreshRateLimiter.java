@@ -11,7 +11,7 @@ final class RefreshRateLimiter {
     private static final long INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
     private static final int BURST = 30;
 
-    /// When the cycles so far are paid off, at one per interval. Written only by the HA loop.
+    /// The time at which the token bucket is full again, at one token per interval. Written only by the HA loop.
     private volatile long paidNanos;
 
     RefreshRateLimiter(long now) {

@@ -3,8 +3,8 @@ package io.tamada.ha.runtime;
 import io.tamada.ha.policy.state.Heartbeat;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which changes of member keys a follower reads at once. It must see each lease renewal of
-/// the leader when it is published, because it counts the lease from then. Other changes can wait.
+/// Decides which changes of member keys a standby reads at once. It must see each lease renewal of the leader as soon
+/// as it is published, because it measures the lease from then. Other changes can wait.
 final class RenewalTiming {
 
     private volatile @Nullable Heartbeat last;
@@ -29,7 +29,7 @@ final class RenewalTiming {
         last = now;
     }
 
-    /// Whether a change of a member key at this time may be the next renewal. For any thread.
+    /// Whether a change of a member key at this time may be the next renewal. Thread-safe.
     boolean mayBeRenewal(long nanos) {
         Heartbeat known = last;
         return known != null && (!exact || nanos - known.nextNanos() >= 0);

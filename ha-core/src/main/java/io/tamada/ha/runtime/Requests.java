@@ -69,8 +69,8 @@ final class Requests {
         }
     }
 
-    /// A reinitialize is answered earlier, because it can take hours: when it has passed its
-    /// checks, or they take too long.
+    /// Answers a running reinitialize request early, because its task can take hours. It is answered when the task has
+    /// passed its checks, or when the checks take too long.
     ///
     /// @param acted whether the task has begun to change the server or its data
     synchronized void observe(TaskView task, boolean acted) {
@@ -94,7 +94,7 @@ final class Requests {
         }
     }
 
-    /// Refuses future requests, because the agent is shutting down. That can take long.
+    /// Refuses future requests, because the agent is shutting down, which can take a long time.
     synchronized void refuseNew() {
         closed = true;
     }

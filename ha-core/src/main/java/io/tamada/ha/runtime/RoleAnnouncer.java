@@ -10,18 +10,17 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import org.jspecify.annotations.Nullable;
 
-/// The one source from which events, callbacks and the pooler learn whether this member leads. It
-/// follows the `WriteAuthority`.
+/// The only source from which events, callbacks and the pooler learn whether this member is the leader. The answer is
+/// derived from the `WriteAuthority`.
 ///
-/// The end of an HA cycle is too late for a loss, because the cycle may be waiting for the DCS. A
-/// loss is therefore announced before the lease is released, and by the lease renewer before it
-/// expires.
+/// The loss of leadership cannot wait for the end of an HA cycle, because the cycle may be waiting for the DCS. It is
+/// therefore announced before the lease is released, and by the lease renewer before the lease expires.
 final class RoleAnnouncer {
     private final EngineContext context;
     private final Observer observer;
     private final Events events;
 
-    // What the listeners were told.
+    // The state that was last announced to the listeners.
     private boolean leads;
     private MemberRole role = MemberRole.UNINITIALIZED;
 
@@ -54,7 +53,7 @@ final class RoleAnnouncer {
         }
     }
 
-    /// Called when the authority is about to end. Thread-safe.
+    /// Called when the lease or failsafe consent is about to expire. Thread-safe.
     void expires() {
         lost("the leader lease could not be renewed in time");
     }
@@ -95,7 +94,7 @@ final class RoleAnnouncer {
     /// @param observed null if the server has not been probed again
     private void tell(boolean entitled, @Nullable MemberRole observed, String why) {
         synchronized (this) {
-            // The renewer may have announced the loss since the caller looked.
+            // The lease renewer may have announced the loss since the caller checked.
             boolean now = entitled && isEntitled();
             MemberRole next = announced(now, observed == null ? role : observed);
             if (next != role) {
@@ -113,7 +112,8 @@ final class RoleAnnouncer {
         events.deliver();
     }
 
-    /// Without authority no leading role is announced, whatever the server still is.
+    /// Returns the role to announce. Without a lease or failsafe consent that is never a leading role, even if the
+    /// server is still a primary.
     private MemberRole announced(boolean entitled, MemberRole observed) {
         if (entitled || staysPrimary()) {
             return observed;

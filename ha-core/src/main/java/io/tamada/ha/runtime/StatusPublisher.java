@@ -78,8 +78,8 @@ final class StatusPublisher {
                 : last;
     }
 
-    /// Notes that the server is being stopped without the HA loop, which may be blocked for good.
-    /// The other members elect nobody while this one reports a primary.
+    /// Records that the server is being stopped without the HA loop, which may be blocked permanently. The status must
+    /// show the stop, because the other members elect no leader while this one reports a primary.
     void fenced() {
         fencedInCycle = cyclesStarted.get();
     }
@@ -174,8 +174,8 @@ final class StatusPublisher {
         }
     }
 
-    /// Called before a cycle waits for other members. Several timeouts in a row could outlast a
-    /// standby's key, and the leader would then take it for lost and commit without it.
+    /// Renews the DCS session before a cycle waits for other members. A standby's key could expire during several
+    /// timeouts in a row, and the leader would then consider the standby lost and commit without it.
     void beforeWait(Observation seen) throws InterruptedException {
         if (seen.store() instanceof StoreAnswer.Seen
                 && seen.lease() == null
@@ -185,8 +185,8 @@ final class StatusPublisher {
         }
     }
 
-    /// Positions are published once per `loop_wait`, but an upgrade waits for the one that shows
-    /// its first commit.
+    /// Whether this standby has replayed the first commit after a major upgrade, and its member key does not show that
+    /// yet. Positions are normally published once per `loop_wait`, but the upgrade waits for this one.
     private static boolean hasUnpublishedUpgrade(Observation seen) {
         UpgradeRecord record = seen.upgrade().record();
         MemberStatus key = seen.viewOrEmpty().member(seen.me().name());

@@ -81,7 +81,8 @@ final class StatusSnapshots {
                 .build();
     }
 
-    /// Health checks fail before the lease is released.
+    /// Returns the expiry of leadership to report. It is null as soon as the decision is to release the lease, so that
+    /// health checks fail before the release.
     @Nullable Long expiryNanos(Step step) {
         return RoleAnnouncer.releases(step.decision()) ? null : observer.expiryNanos();
     }

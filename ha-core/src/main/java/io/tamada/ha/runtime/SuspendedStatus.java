@@ -8,15 +8,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/// What a member shows while a major upgrade has suspended its failover rules.
+/// The status that a member publishes while a major upgrade has suspended its failover rules.
 final class SuspendedStatus {
     private static final LocalPostgres OUT_OF_SERVICE =
             new LocalPostgres.Stopped(null, false, true, false, null);
 
     private SuspendedStatus() {}
 
-    /// Data that may have another version than the cluster shows no timeline or position, and gets
-    /// no clients.
+    /// Returns the server state to publish. A server whose data may have another major version than the cluster is
+    /// reported as stopped, so that it shows no timeline or position and gets no clients.
     static LocalPostgres postgres(Observation seen) {
         LocalPostgres postgres = seen.postgres();
         boolean serves =
@@ -26,7 +26,8 @@ final class SuspendedStatus {
         return serves ? postgres : OUT_OF_SERVICE;
     }
 
-    /// No election waits for this member, and the others drop its slot once it needs no WAL.
+    /// Returns the tags to publish. With `nofailover`, no election waits for this member. With `nostream`, which is set
+    /// once it needs no WAL, the other members drop its slot.
     static Tags tags(Tags own, UpgradeState state) {
         Map<String, Object> tags = new LinkedHashMap<>(own.all());
         tags.put("nofailover", true);

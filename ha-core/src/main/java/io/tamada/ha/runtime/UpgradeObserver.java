@@ -38,7 +38,8 @@ final class UpgradeObserver {
         control = context.postgres() instanceof UpgradeControl upgradable ? upgradable : null;
     }
 
-    /// Takes a view of the DCS, and returns it as the policy may see it.
+    /// Reads the upgrade record from a view of the DCS. Returns the view without the timelines and positions of members
+    /// that have the other major version.
     ClusterView seeing(ClusterView view) {
         cluster = view.systemId();
         if (control != null && !Objects.equals(view.upgrade(), stored)) {
@@ -79,7 +80,7 @@ final class UpgradeObserver {
                 .build();
     }
 
-    /// Returns the responses of peers as the policy may see them.
+    /// Returns the responses of peers, in which members with the other major version appear to have no data.
     Map<MemberName, PeerAnswer> hearing(Map<MemberName, PeerAnswer> answers) {
         Map<MemberName, PeerAnswer> all = new HashMap<>(answers);
         all.replaceAll((name, answer) ->
@@ -89,7 +90,8 @@ final class UpgradeObserver {
         return all;
     }
 
-    /// Whether all servers must stop, so that none gets failsafe consent. Thread-safe.
+    /// Whether all servers must stop for a change of the major version, so that no primary gets failsafe consent.
+    /// Thread-safe.
     boolean isTakeover() {
         UpgradeRecord known = record;
         return known != null && known.phase().isTakeover();
@@ -117,7 +119,7 @@ final class UpgradeObserver {
         LocalState now =
                 plain ? LocalState.of(null, postgres.systemId()) : control.upgradeState(known);
         if (now.error() != null && before != null && step == null) {
-            // A failing disk is a matter for the storage rules.
+            // Keep the last known state. The storage rules handle a failing disk.
             now = before;
         }
         local = now;

@@ -16,15 +16,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which of a member's findings need a person yet. The others are notes. Used only by the
-/// engine thread.
+/// Downgrades a member's findings to notes while they are within their grace period. Used only by the engine thread.
 final class Urgency {
 
     /// Hosts that are switched on together start their agents within this time.
     private static final Duration START = Duration.ofMinutes(1);
 
-    /// For how long each condition was present, less the time for which it was absent. A fault that
-    /// keeps coming back thus uses up its grace too. A note of the source counts as absent.
+    /// For how long each condition was present, minus the time for which it was absent. An intermittent fault thus uses
+    /// up its grace period too. A finding that is reported as a note counts as absent.
     private final Map<AlarmCode, Long> lasted = new HashMap<>();
 
     private Set<AlarmCode> present = Set.of();
@@ -41,7 +40,7 @@ final class Urgency {
 
     /// Returns the findings of one HA cycle, each with the severity that it has now.
     ///
-    /// @param wait the finding among them that only says that the member waits for long
+    /// @param wait the finding, if any, that only reports that the member has been waiting for a long time
     List<Finding> judge(Observation seen, List<Finding> all, @Nullable Finding wait) {
         long now = seen.now();
         if (firstCycle == null) {
@@ -90,7 +89,7 @@ final class Urgency {
 
     private void count(List<Finding> all, long now) {
         long elapsed = now - lastCycle;
-        // The bound lets a long fault be forgotten soon after its end.
+        // The upper limit ensures that a long fault is forgotten soon after its end.
         lasted.replaceAll((code, nanos) ->
                 Math.clamp(
                         present.contains(code) ? nanos + elapsed : nanos - elapsed,

@@ -21,7 +21,7 @@ public sealed interface Key {
         return name().substring(name().lastIndexOf('.') + 1);
     }
 
-    /// What a number without a unit means.
+    /// The unit of a number that is given without one.
     enum Unit {
         NONE,
         BYTES,
@@ -32,7 +32,7 @@ public sealed interface Key {
 
     record Text(String name, String defaultValue, String doc) implements Key {}
 
-    /// One of some words, in any case.
+    /// A setting whose value is one of a list of words, case-insensitive.
     ///
     /// @param words in lower case
     record Choice(String name, String defaultValue, List<String> words, String doc) implements Key {

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 public record DataOffer(@Nullable Copy old, @Nullable Copy upgraded) {
     public static final DataOffer NONE = new DataOffer(null, null);
 
-    /// How far one data directory has come, by its control file.
+    /// The latest position of one data directory, according to its control file.
     ///
-    /// @param primary whether it wrote its timeline, and so has all of it
+    /// @param primary whether the data is that of the primary that wrote this timeline, and so contains all of it
     public record Copy(Checkpoint end, boolean primary) {
         static final Comparator<Copy> ORDER =
                 Comparator.<Copy>comparingInt(copy -> copy.end.timeline())

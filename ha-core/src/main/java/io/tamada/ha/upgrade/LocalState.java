@@ -4,13 +4,13 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.upgrade.UpgradeRecord.Checkpoint;
 import org.jspecify.annotations.Nullable;
 
-/// What this host's files show about an upgrade.
+/// The state of a major upgrade according to the files on this host.
 ///
-/// @param work what an upgrade has recorded here; null for nothing
-/// @param systemId that of the data directory; null if it has no complete data
-/// @param programs the major version of the programs in use; 0 if unknown, or if there is data
-/// @param programsFor the system identifier for which an upgrade chose the programs; empty if it is
-///   not recorded, and null if none has or if there is data
+/// @param work the progress that an upgrade has recorded on this host; null if there is none
+/// @param systemId the system identifier of the data directory; null if it has no complete data
+/// @param programs the major version of the PostgreSQL binaries in use; 0 if unknown, or if there is data
+/// @param programsFor the system identifier for which an upgrade chose the binaries; empty if it is not recorded, and
+///     null if no upgrade chose them or if there is data
 /// @param error why the files cannot be read; null if they can
 public record LocalState(
         @Nullable Work work,

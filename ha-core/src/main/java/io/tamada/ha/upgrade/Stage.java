@@ -1,6 +1,6 @@
 package io.tamada.ha.upgrade;
 
-/// How far the upgrade of the local data has come, in order.
+/// The stages of the upgrade of the local data, in order.
 public enum Stage {
     /// No upgrade is recorded.
     NONE,
@@ -10,7 +10,7 @@ public enum Stage {
     PARKED,
     /// The new data is being written.
     BUILDING,
-    /// The new data is complete, and changes places with the old data.
+    /// The new data is complete, and is being swapped with the old data.
     SWAPPING,
     /// The new data is in place.
     SWAPPED,
@@ -33,7 +33,7 @@ public enum Stage {
         return this == NONE || this == PREPARED || this == JOINED;
     }
 
-    /// Whether the data directory still is the old one, and no new table file exists.
+    /// Whether the data directory still holds the old data, and no new table file exists.
     public boolean isUnchanged() {
         return this == NONE || this == PREPARED || this == PARKED;
     }

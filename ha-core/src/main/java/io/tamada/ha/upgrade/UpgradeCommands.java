@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what an operator's command does to the record, and which command a cluster without a
-/// primary needs. Has no side effects.
+/// Decides how an operator's command changes the upgrade record, and which command a cluster without a primary needs.
+/// Has no side effects.
 ///
 /// @param offers the responses of the members; one that is missing did not respond
 public record UpgradeCommands(
@@ -32,13 +32,13 @@ public record UpgradeCommands(
     /// The result of a command.
     public sealed interface Result {}
 
-    /// The record is replaced, unless it is the same.
+    /// The command is accepted, and `next` replaces the record if it differs.
     public record Accepted(UpgradeRecord next) implements Result {}
 
-    /// Nothing changes.
+    /// The command is refused, and nothing changes.
     public record Refused(String reason) implements Result {}
 
-    /// A command that lets intact data serve clients again.
+    /// A command that brings the cluster back into service with intact data.
     ///
     /// @param member the member that then leads; null if the command does not choose one
     /// @param assumeStopped whether the operator must confirm that absent members' servers are
@@ -87,7 +87,8 @@ public record UpgradeCommands(
                                 + "; see --status");
     }
 
-    /// Prefers the held standby. Another may lose its old data at any moment while a primary runs.
+    /// Returns the member that would lead after a rollback; null if there is none. The held standby is preferred,
+    /// because any other may lose its old data at any moment while a primary runs.
     private @Nullable MemberName wayBack() {
         MemberName held = record.plan().held();
         if (held != null && offer(held).old() != null) {
@@ -98,7 +99,7 @@ public record UpgradeCommands(
                 : best(DataOffer::old, name -> !name.equals(record.plan().leader()));
     }
 
-    /// Gives up the way back, or a rollback that cannot be completed.
+    /// Finishes the upgrade, after which it cannot be rolled back. Also gives up a rollback that cannot be completed.
     ///
     /// @param assumeStopped as for [#rollBack]
     public Result finish(boolean assumeStopped) {
@@ -243,7 +244,7 @@ public record UpgradeCommands(
         return leader != null && leader.isRunning() && leader.isPrimary();
     }
 
-    /// A member that has a key but does not respond is given the benefit of the doubt.
+    /// A successor that has a member key but does not respond is assumed to be able to take over.
     private boolean successorCanTakeOver() {
         MemberName name = Objects.requireNonNull(record.successor());
         return view.member(name) != null
@@ -255,7 +256,7 @@ public record UpgradeCommands(
                                 != null);
     }
 
-    /// Whether the member that is to start the primary has the lease and fails to.
+    /// Whether the member that must start the primary holds the lease, but reports that the upgrade has stalled.
     private boolean isStalled() {
         MemberStatus leader = view.leaderMember();
         return leader != null
@@ -282,8 +283,9 @@ public record UpgradeCommands(
                 .orElse(null);
     }
 
-    /// Returns why a change of the configuration is refused; null if it is not. A pause starts no
-    /// server, and in strict mode no commit returns until a standby has been started.
+    /// Returns why a change of the configuration is refused; null if it is not. Maintenance mode is refused while the
+    /// upgrade has stopped the standbys: no server is started in that mode, and in strict synchronous mode no commit
+    /// returns until a standby runs.
     public static @Nullable String pauseObjection(
             ClusterView view, ConfigDocument before, ConfigDocument after) {
         ClusterSettings wanted = ClusterSettings.of(after);

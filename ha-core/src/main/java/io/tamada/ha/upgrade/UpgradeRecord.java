@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of a major upgrade, stored in the `/upgrade` key and changed only by compare-and-set.
 ///
-/// The record outlives the upgrade, so that a member that was away learns what its data is worth.
+/// The record remains after the upgrade, so that a member that was absent can find out whether its data is still
+/// usable.
 ///
 /// @param progress what each member has reported; [Progress#WAITING] if it is missing
 /// @param checkpoint the shutdown checkpoint of the old primary; null before it has stopped
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// @param analyzed whether the planner statistics have been rebuilt
 /// @param note why the upgrade was rolled back, or what is left for the operator; may be empty
 /// @param firstCommit the WAL position after a commit of the new version; null before it
-/// @param unfenced whether the cluster was paused after a fenced primary was last seen. An expired
-///   lease then does not prove that a server has stopped
+/// @param unfenced whether the cluster was in maintenance mode after a primary with fencing was last seen. An expired
+///     lease then does not prove that a server has stopped
 public record UpgradeRecord(
         Plan plan,
         Phase phase,
@@ -47,7 +48,7 @@ public record UpgradeRecord(
     public static final AlarmCode STALLED =
             AlarmCode.critical("upgrade_stalled", "Major upgrade has stalled");
 
-    /// The record is read in every HA cycle, so it stays small.
+    /// The maximum length of the note. The record must stay small, because it is read in every HA cycle.
     private static final int NOTE_MAX = 2000;
 
     /// The steps of an upgrade, in order.
@@ -60,9 +61,9 @@ public record UpgradeRecord(
         CONVERTING,
         /// The new primary starts. Only the leader can know whether it has accepted a write.
         OPENING,
-        /// The new version serves clients, and the held standby is the way back.
+        /// The new version serves clients. The held standby keeps the old version for a rollback.
         UPGRADED,
-        /// The way back is given up, and the old data is deleted.
+        /// A rollback is no longer possible, and the old data is deleted.
         FINISHED,
         /// All servers stop, and the successor takes over with the old data.
         REVERTING,
@@ -100,13 +101,13 @@ public record UpgradeRecord(
         LEADER,
         /// It keeps its table files and copies only the system catalogs.
         LINK,
-        /// It keeps the old version until the upgrade is finished, and then does the same.
+        /// It keeps the old version until the upgrade is finished, and then proceeds as for [#LINK].
         HOLD,
         /// It copies all data.
         CLONE
     }
 
-    /// What a member has done.
+    /// The progress that a member has reported.
     public enum Progress {
         WAITING,
         /// It has stopped after replaying the shutdown checkpoint.
@@ -155,7 +156,7 @@ public record UpgradeRecord(
         }
     }
 
-    /// What the operator has confirmed. It never changes.
+    /// The plan that the operator has confirmed. It never changes.
     ///
     /// @param id distinguishes attempts, and is part of directory names
     /// @param from the leader's old programs
@@ -181,7 +182,7 @@ public record UpgradeRecord(
             return with(Role.LEADER).getFirst();
         }
 
-        /// Returns the standby that is the way back; null if there is none.
+        /// Returns the standby that keeps the old version for a rollback; null if there is none.
         public @Nullable MemberName held() {
             return with(Role.HOLD).stream().findFirst().orElse(null);
         }
@@ -190,7 +191,7 @@ public record UpgradeRecord(
             return roles.keySet().stream().filter(name -> roles.get(name) == role).toList();
         }
 
-        /// A member that was away when the plan was made is cloned.
+        /// Returns the member's role. A member that was absent when the plan was made is cloned.
         public Role roleOf(MemberName name) {
             return roles.getOrDefault(name, Role.CLONE);
         }
@@ -227,7 +228,7 @@ public record UpgradeRecord(
                         && progress.getOrDefault(name, Progress.DONE) != Progress.DONE;
     }
 
-    /// Returns the cluster that a successor continues.
+    /// Returns the system identifier of the data with which the successor takes over.
     public @Nullable SystemId target() {
         return phase == Phase.REVERTING ? plan.oldId() : newId;
     }
@@ -263,7 +264,7 @@ public record UpgradeRecord(
         return changed(draft -> draft.unfenced = value);
     }
 
-    /// Adds to what is left for the operator.
+    /// Appends advice for the operator to the note.
     public UpgradeRecord advising(String advice) {
         String separator = note.isEmpty() || advice.isEmpty() ? "" : "; ";
         return changed(draft -> draft.note = note + separator + advice);
@@ -303,7 +304,7 @@ public record UpgradeRecord(
                 : withoutProgress().in(Phase.FINISHED);
     }
 
-    /// A member that stopped for an earlier takeover may run again.
+    /// Resets the progress of all members, because one that stopped for an earlier takeover may be running again.
     private UpgradeRecord withoutProgress() {
         return changed(draft -> draft.progress.replaceAll((_, _) -> Progress.WAITING));
     }

@@ -11,10 +11,10 @@ public enum UpgradeTask {
     SWAP("putting the new data in place"),
     ANNOUNCE("preparing the archive"),
     JOIN("joining the upgraded cluster"),
-    /// Its note is the WAL position after the commit.
+    /// The note of its result is the WAL position after the commit.
     COMMIT("committing a first transaction"),
     FREE("freeing the space of the old WAL"),
-    /// Its note is advice for the operator.
+    /// The note of its result is advice for the operator.
     ANALYZE("rebuilding the planner statistics"),
     CLEAN_UP("deleting the old data"),
     DISCARD("deleting the work directory"),

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What a member observes of a major upgrade.
 ///
-/// @param record the last that the DCS has shown; null for none
-/// @param cluster the last `/initialize` that the DCS has shown
+/// @param record the upgrade record that was last read from the DCS; null for none
+/// @param cluster the system identifier that was last read from `/initialize`
 /// @param orphaned whether the data is gone, and the local files belong to a cluster that the DCS
 ///   no longer has
 /// @param step the step that runs or has just ended; null for none
@@ -33,8 +33,8 @@ public record UpgradeView(
         return step != null && step.result == null ? step : null;
     }
 
-    /// Whether the upgrade's rules decide instead of the failover rules. Those therefore never
-    /// acquire the lease while the cluster changes its version, or for data of the wrong version.
+    /// Whether the upgrade's rules decide instead of the failover rules. The failover rules therefore never acquire the
+    /// lease while the cluster changes its version, or for data of the wrong version.
     public boolean suspendsFailover() {
         Run run = running();
         if (orphaned
@@ -53,14 +53,14 @@ public record UpgradeView(
                 };
     }
 
-    /// Whether the local work belongs to an upgrade that the record does not describe.
+    /// Whether the locally recorded progress belongs to another upgrade than the one in the DCS.
     public boolean isLeftOver() {
         LocalState.Work work = local.work();
         return work != null && (record == null || !work.id().equals(record.plan().id()));
     }
 
-    /// Whether the local work was rolled back. A later attempt that starts from the same cluster
-    /// shows that too.
+    /// Whether the locally recorded upgrade was rolled back. A later attempt that starts from the same system
+    /// identifier implies that too.
     public boolean isUndone() {
         LocalState.Work work = local.work();
         return work != null
@@ -78,8 +78,8 @@ public record UpgradeView(
         return record != null && has(record.newId(), record.plan().to(), record.plan().oldId());
     }
 
-    /// A member without data has a version by its programs, as long as the cluster is the other one
-    /// of the record.
+    /// Whether this member has the version that `id` and `programs` describe. A member without data is judged by its
+    /// binaries, but only while the cluster has the record's other system identifier.
     private boolean has(@Nullable SystemId id, Programs programs, @Nullable SystemId other) {
         SystemId own = local.systemId();
         return own != null

@@ -31,14 +31,14 @@ public final class DurableFiles {
 
     private DurableFiles() {}
 
-    /// Sets attributes of a new file before it gets its name.
+    /// Sets the attributes of a new file before it is renamed into place.
     @FunctionalInterface
     public interface Attributes {
         void set(Path file) throws IOException;
     }
 
-    /// Replaces a file atomically. It has these permissions from its first byte, except those that
-    /// the old file lacked.
+    /// Replaces a file atomically. The new file never has more than these permissions, and does not get those that the
+    /// old file lacked.
     ///
     /// @return false if the file already had this content
     public static boolean write(Path file, String content, Set<PosixFilePermission> permissions)
@@ -46,7 +46,7 @@ public final class DurableFiles {
         return write(file, content.getBytes(StandardCharsets.UTF_8), permissions);
     }
 
-    /// The same for content in an unknown encoding.
+    /// Replaces a file atomically with content in an unknown encoding. The permissions are handled as for text.
     public static boolean write(Path file, byte[] bytes, Set<PosixFilePermission> permissions)
             throws IOException {
         if (!Files.isRegularFile(file)) {
@@ -70,7 +70,8 @@ public final class DurableFiles {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// The permissions of one group must not pass to another.
+    /// Gives the new file these permissions and the group of the old file. If the group cannot be set, the file stays
+    /// private unless everybody may read it, because another group must not gain access.
     private static void inherit(Path next, Path old, Set<PosixFilePermission> permissions) {
         try {
             if (permissions.contains(PosixFilePermission.GROUP_READ)) {
@@ -109,7 +110,8 @@ public final class DurableFiles {
         return true;
     }
 
-    /// The same with the content of another file, of any size.
+    /// Replaces a file with the content of another file of any size, unless they are equal. The permissions and
+    /// attributes are set as for a write.
     public static void copy(
             Path from, Path to, Set<PosixFilePermission> permissions, Attributes attributes)
             throws IOException {
@@ -126,8 +128,8 @@ public final class DurableFiles {
             Set<PosixFilePermission> permissions,
             Attributes attributes)
             throws IOException {
-        // A container gives each agent the same process ID, and a killed one may have left its
-        // file.
+        // The name is random and not the process ID: in a container every agent has the same ID, and a killed agent may
+        // have left its file.
         Path temporary =
                 file.resolveSibling(
                         "."
@@ -159,7 +161,7 @@ public final class DurableFiles {
         }
     }
 
-    /// Creates a directory and its missing parents, for their owner alone.
+    /// Creates a directory and its missing parents, accessible only to their owner.
     public static Path createDirectories(Path directory) throws IOException {
         return createDirectories(directory, PRIVATE_DIRECTORY);
     }
@@ -201,8 +203,8 @@ public final class DurableFiles {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (IOException e) {
-            // PostgreSQL tolerates the same: a directory that cannot be opened, and EINVAL or EBADF
-            // for one.
+            // Ignore the errors that PostgreSQL ignores too: a directory that cannot be opened, and EINVAL or EBADF
+            // from syncing a directory.
             boolean unsupported =
                     e instanceof AccessDeniedException
                             || Errors.text(e).matches(".*(Invalid argument|Bad file descriptor).*");

@@ -9,7 +9,7 @@ public final class Sizes {
 
     private Sizes() {}
 
-    /// As in `17 bytes`, `3.2 MB`; a kB is 1024 bytes, as in PostgreSQL.
+    /// Returns a text such as `17 bytes` or `3.2 MB`. A kB is 1024 bytes, as in PostgreSQL.
     public static String text(long bytes) {
         double amount = bytes;
         int unit = 0;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// What a member has found out about an upgrade: the response to `POST /upgrade`.
+/// The result of a member's checks before a major upgrade: the response to `POST /upgrade`.
 ///
 /// @param from the current programs; version 0 if unknown
 /// @param to the new programs; version 0 if unknown
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// @param delayed whether this standby replays WAL late on purpose
 /// @param dataBytes the size of all databases
 /// @param freeBytes the free space on the file system of the data directory
-/// @param freeWalBytes the free space on the file system of the WAL, once that has its full size
+/// @param freeWalBytes the free space on the file system of the WAL, once the WAL has grown to its full size
 public record MemberCheck(
         UpgradeRecord.Programs from,
         UpgradeRecord.Programs to,
@@ -35,7 +35,7 @@ public record MemberCheck(
     /// What the primary's `synchronous_standby_names` requires, wherever it is set.
     ///
     /// @param count how many standbys must acknowledge a commit
-    /// @param standbys the connected standbys that can
+    /// @param standbys the connected standbys that can acknowledge one
     public record SyncNeed(int count, List<String> standbys) {
         public static final SyncNeed NONE = new SyncNeed(0, List.of());
     }

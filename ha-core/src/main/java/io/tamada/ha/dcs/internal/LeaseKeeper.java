@@ -38,8 +38,8 @@ public final class LeaseKeeper {
 
     private final AtomicReference<@Nullable HeldLease> held = new AtomicReference<>();
 
-    /// Counts the unbroken periods in which the lease was held. The session does not identify one:
-    /// a renewal can move the key to another session, and a session can outlast its key.
+    /// Numbers the uninterrupted periods in which the lease was held. The session cannot identify such a period: a
+    /// renewal can move the key to another session, and a session can outlast its key.
     private final AtomicLong tenure = new AtomicLong();
 
     private volatile long renewedAt;
@@ -74,7 +74,7 @@ public final class LeaseKeeper {
         return lease == null ? null : lease.edgeNanos();
     }
 
-    /// Whether the lease is held, and has been without a break since it had this tenure.
+    /// Whether the lease is still held in the given period, that is, without an interruption.
     public boolean holds(long since) {
         return current() != null && tenure.get() == since;
     }
@@ -117,8 +117,8 @@ public final class LeaseKeeper {
         }
     }
 
-    /// Moves the lease expiry forward before a shorter ttl is requested. The DCS may apply the new
-    /// ttl even if its response is lost.
+    /// Makes the lease expire earlier before a shorter ttl is requested. The DCS may apply the new ttl even if its
+    /// response is lost.
     ///
     /// @return the current lease; null if none is held
     public @Nullable HeldLease shorten() {
@@ -154,8 +154,10 @@ public final class LeaseKeeper {
         }
     }
 
-    /// @param before the lease held when the request was sent; one abandoned since then is not
-    ///   restored
+    /// Updates the local lease from the response of the DCS.
+    ///
+    /// @param before the lease that was held when the request was sent; if it has been abandoned since, it is not
+    ///     restored
     private LeaseResult applyResult(
             LeaseResult result, long sentNanos, @Nullable HeldLease before) {
         switch (result) {

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Says whether a member can be promoted, and why not. The components after the settings describe
-/// the leader that the member would replace.
+/// Decides whether a member can be promoted, and if not, why. `position`, `timeline` and `lineage` describe the leader
+/// that the member would replace.
 ///
 /// @param lagMax how many bytes the member may be behind `position`
 /// @param timeline the timeline that the member must have reached; 0 for any
@@ -40,13 +40,14 @@ public record Eligibility(
 
     private static final int WAL_PAGE_BYTES = 8192;
 
-    /// The obstacles that make a member's WAL position no evidence of what it has confirmed.
+    /// The obstacles that concern the data. With one of them, a member's WAL position does not prove that it has the
+    /// commits that it confirmed.
     private static final Set<PromotionObstacle> OF_DATA =
             Set.of(PromotionObstacle.DIVERGED, PromotionObstacle.NOT_CAUGHT_UP);
 
-    /// Measures against what the last leader published, as an election does. WAL and timelines that
-    /// hold no acknowledged commit do not count. Once the leader has gone, positions are final, and
-    /// no lag is allowed behind what the synchronous standbys had confirmed.
+    /// Compares candidates with what the last leader published, as an election does. WAL and timelines that contain no
+    /// acknowledged commit are ignored. Once the leader is gone, positions are final, and a candidate must have all WAL
+    /// that the synchronous standbys had confirmed.
     public static Eligibility of(ClusterView view, ClusterSettings settings) {
         Lsn acknowledged = acknowledged(view, settings);
         TimelineHistory.Switch unused = firstUnused(view, settings);
@@ -65,13 +66,15 @@ public record Eligibility(
                 view.status().lineage());
     }
 
-    /// PostgreSQL flushes and sends WAL up to the end of a record or of a page. A standby that has
-    /// confirmed part of a record reports only the start of that record after a restart.
+    /// Whether the position is certainly the end of a WAL record. PostgreSQL flushes and sends WAL up to the end of a
+    /// record or of a page. A standby that has confirmed part of a record reports only the start of that record after a
+    /// restart.
     public static boolean isEndOfRecord(@Nullable Lsn position) {
         return position != null && position.value() % WAL_PAGE_BYTES != 0;
     }
 
-    /// Returns null unless `/sync` accounts for all commits after that position.
+    /// Returns the position up to which the leader may have acknowledged commits; null unless it has published one and
+    /// synchronous replication is active.
     private static @Nullable Lsn acknowledged(ClusterView view, ClusterSettings settings) {
         return settings.replication().isSynchronous() && view.sync().value().isActive()
                 ? view.status().acknowledged()
@@ -92,7 +95,7 @@ public record Eligibility(
                         .orElse(null);
     }
 
-    /// Measures against a leader that is running, and may not have published its state yet.
+    /// Returns a copy that compares candidates with a running leader, which may not have published its state yet.
     public Eligibility toReplace(Lsn now, long behindMax, int on, Lineage history) {
         return new Eligibility(
                 view, settings, now, behindMax, Math.max(view.timeline(), on), history);
@@ -103,8 +106,8 @@ public record Eligibility(
         return settings.replication().isSynchronous() && view.sync().value().isActive();
     }
 
-    /// Also true just after quorum mode is turned off. Until the leader rewrites the key, a quorum
-    /// is needed to find commits that a quorum acknowledged.
+    /// Whether an election needs a quorum of the synchronous standbys. This is also true just after quorum mode is
+    /// turned off: until the leader rewrites `/sync`, a quorum is needed to find commits that a quorum acknowledged.
     public boolean needsQuorum() {
         return isSynchronous()
                 && (settings.replication().isQuorum() || view.sync().value().quorum() > 0);
@@ -212,9 +215,9 @@ public record Eligibility(
         };
     }
 
-    /// Whether the member has won a later election than the history shows. The history may have
-    /// arrived after that election, and the member may be the only one in the lists that it wrote
-    /// as the winner.
+    /// Whether the member has won a later election than `/history` shows. The history may have been written after that
+    /// election, and the member may be the only one in the member lists that it wrote as the winner. The history must
+    /// not exclude it then.
     private boolean wasElectedSince(MemberName name) {
         ClusterStatus.Reservation last = view.status().reservation();
         return last != null
@@ -227,9 +230,9 @@ public record Eligibility(
         return unused != null && on >= unused.parent().value();
     }
 
-    /// Whether the member's WAL position counts as a vote. A member that cannot be promoted still
-    /// shows what it has confirmed, unless its data may have diverged or was replaced. Earlier
-    /// releases do not say.
+    /// Whether the member's WAL position counts toward the quorum of an election. A member that cannot be promoted
+    /// still shows what it has confirmed, unless its data may have diverged or was replaced. Earlier releases do not
+    /// report why they cannot be promoted, so their position does not count then.
     public static boolean vouches(Answered a) {
         Set<PromotionObstacle> reasons = lasting(a);
         return !a.watchdogFailed()
@@ -243,7 +246,8 @@ public record Eligibility(
                 .collect(Collectors.toSet());
     }
 
-    /// Returns why the member reports `watchdog_failed`. Patroni and older releases do not say.
+    /// Returns why the member reports `watchdog_failed`. The text is generic for Patroni and earlier releases, which
+    /// give no reason.
     public static String obstacles(Answered a) {
         List<String> known = lasting(a).stream().sorted().map(PromotionObstacle::text).toList();
         return known.isEmpty()
@@ -265,7 +269,8 @@ public record Eligibility(
         return hasLeft(WalHistory.of(history, 0), timeline, at);
     }
 
-    /// A timeline that a shortened history no longer lists counts as diverged.
+    /// Whether the member has WAL that is not part of the cluster's later history. A timeline that a truncated history
+    /// no longer lists counts as diverged.
     private static boolean hasLeft(WalHistory cluster, int timeline, Lsn at) {
         WalHistory member =
                 WalHistory.of(Lineage.UNKNOWN, timeline == 0 ? null : Timeline.of(timeline), at);

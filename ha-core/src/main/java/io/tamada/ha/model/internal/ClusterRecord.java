@@ -15,15 +15,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The latest state of the cluster that a member knows. It is kept on disk, because a DCS that was
-/// restored, emptied or exchanged looks like a current one. It can hold a member back, but it never
-/// chooses a server to replicate from, because the data may be a copy.
+/// The latest state of the cluster that a member knows. It is kept on disk, because a DCS that was restored, emptied or
+/// replaced cannot otherwise be distinguished from a current one. The record can make a member wait, but it is never
+/// used to choose a server to replicate from, because the data may be a copy.
 ///
 /// @param systemId null if nothing is known
-/// @param members those that have a key, or that the leader still expects back
+/// @param members the members that have a key in the DCS, or that the leader expects to return
 /// @param leader the winner of the latest election; null if unknown
 /// @param progress what that leader or its predecessor has published
-/// @param configWrites identifies the configuration, whose text is kept apart
+/// @param configWrites the versions of `/config` that the member has seen; the configuration itself is stored
+///     separately
 public record ClusterRecord(
         @Nullable SystemId systemId,
         Map<MemberName, Address> members,
@@ -72,7 +73,7 @@ public record ClusterRecord(
         members = Collections.unmodifiableMap(new TreeMap<>(members));
     }
 
-    /// Returns what one view shows.
+    /// Returns the record of one view of the DCS, without any earlier knowledge.
     public static ClusterRecord of(ClusterView view) {
         Map<MemberName, Address> members = new TreeMap<>();
         for (MemberStatus member : view.members().values()) {
@@ -96,13 +97,13 @@ public record ClusterRecord(
                         : KeyVersions.of(config.revision(), config.value().hashCode()));
     }
 
-    /// The hash code of a record is not the same in every release.
+    /// Hashes the text, because the hash code of a record is not the same in every release.
     private static int hash(SyncState sync) {
         return (sync.leader() + " " + sync.standbys() + " " + sync.quorum()).hashCode();
     }
 
-    /// Whether this is a later state of the same cluster. `/sync` can change while no WAL is
-    /// written.
+    /// Whether this is a later state of the same cluster. The versions of `/sync` decide if the positions are equal,
+    /// because that key can change while no WAL is written.
     public boolean isNewerThan(ClusterRecord other) {
         return isOfSameCluster(other)
                 && (progress.isAfter(other.progress)
@@ -114,9 +115,9 @@ public record ClusterRecord(
         return systemId != null && (other.systemId == null || systemId.equals(other.systemId));
     }
 
-    /// Whether the DCS misleads an election about who has the latest commits. An earlier position
-    /// alone does not: a member that releases the lease may publish one, and its successor changes
-    /// `/sync` under a reserved timeline before it publishes its own.
+    /// Whether the DCS is so outdated that an election based on it could choose a member without the latest commits. An
+    /// earlier position alone does not show that: a member that releases the lease may publish one, and its successor
+    /// changes `/sync` under a reserved timeline before it publishes its own position.
     public boolean contradicts(ClusterView view) {
         ClusterRecord stored = of(view);
         ClusterStatus.Reservation elected = view.status().reservation();
@@ -127,8 +128,8 @@ public record ClusterRecord(
                 && (progress.timeline > stored.progress.timeline || !sync.equals(stored.sync));
     }
 
-    /// Whether the DCS has a configuration that `own` has replaced. Once a leader has gone on with
-    /// it, it stands.
+    /// Whether the DCS has an older configuration, which this member has seen replaced by `own`. This is false once a
+    /// leader has published a later position, because the cluster then runs with the configuration in the DCS.
     public boolean supersedesConfig(ClusterView view, ConfigDocument own) {
         Versioned<ConfigDocument> config = view.config();
         return config != null
@@ -143,10 +144,10 @@ public record ClusterRecord(
                 && !stored.progress.isAfter(progress);
     }
 
-    /// Returns what is known after a read of the DCS.
+    /// Returns this record updated from a read of the DCS.
     ///
-    /// @param published whether a leader has just published this position, which proves the DCS
-    ///   current whatever this record says
+    /// @param published whether a leader has just published this position, which proves that the DCS is current even if
+    ///     this record disagrees
     public ClusterRecord seeing(ClusterView view, boolean published) {
         ClusterRecord stored = of(view);
         if (!isOfSameCluster(stored)) {
@@ -181,7 +182,7 @@ public record ClusterRecord(
                 || view.status().retainSlots().contains(SlotNames.of(name));
     }
 
-    /// Returns what is known after another member has shown its record. The newer one wins.
+    /// Returns this record merged with that of another member. The newer state takes precedence.
     public ClusterRecord learning(ClusterRecord other) {
         boolean same = systemId != null && Objects.equals(systemId, other.systemId);
         if (!same) {
@@ -201,7 +202,7 @@ public record ClusterRecord(
                 configWrites.learning(other.configWrites));
     }
 
-    /// Whether the member is recorded with another host or port. Turning TLS on or off is no move.
+    /// Whether the member is recorded with another host or port. A change between HTTP and HTTPS is ignored.
     public boolean hasMoved(MemberName me, String apiUrl) {
         String recorded = members.getOrDefault(me, Address.UNKNOWN).apiUrl;
         return recorded != null && !withoutScheme(recorded).equals(withoutScheme(apiUrl));
@@ -211,21 +212,23 @@ public record ClusterRecord(
         return url.substring(url.indexOf(':') + 1);
     }
 
-    /// Returns what a member keeps on a new address. The others may have moved too, or the data may
-    /// be a copy, which must leave the original cluster alone.
+    /// Returns this record without the members' addresses, for a member that starts on a new address. The others may
+    /// have moved too, or the data may be a copy, which must not contact the original cluster.
     public ClusterRecord withoutAddresses() {
         Map<MemberName, Address> names = new TreeMap<>(members);
         names.replaceAll((_, _) -> Address.UNKNOWN);
         return new ClusterRecord(systemId, names, leader, progress, sync, syncWrites, configWrites);
     }
 
-    /// Returns what anybody may read: nothing that depends on the text of the configuration.
+    /// Returns this record for unauthenticated readers, without anything that is derived from the text of the
+    /// configuration.
     public ClusterRecord shown() {
         return new ClusterRecord(
                 systemId, members, leader, progress, sync, syncWrites, configWrites.revisions());
     }
 
-    /// Returns this record as that of the given data. One of another cluster is dropped.
+    /// Returns this record for data with the given system identifier. If the record belongs to another cluster, the
+    /// result is empty.
     public ClusterRecord about(SystemId data) {
         ClusterRecord kept = systemId == null || systemId.equals(data) ? this : NONE;
         return new ClusterRecord(

@@ -20,7 +20,7 @@ public final class ConfigSecrets {
 
     public static final String MASK = "******";
 
-    /// The punctuation at the end of a word belongs to the command around it.
+    /// A word without the punctuation at its end, which belongs to the surrounding command.
     private static final String WORD = "\\S*[^\\s;'\")]";
 
     private static final Pattern ASSIGNED =
@@ -30,20 +30,20 @@ public final class ConfigSecrets {
 
     private static final Pattern IN_URL = Pattern.compile("(://[^\\s:/@]*:)[^\\s/]+@");
 
-    /// Parameters of PostgreSQL that are only named like a secret.
+    /// PostgreSQL parameters whose names look like secrets, but whose values are not.
     private static final Set<String> NOT_SECRET =
             Set.of(
                     "password_encryption",
                     "md5_password_warnings",
                     "passwordcheck.min_password_length");
 
-    /// A value or a list entry that has a secret.
+    /// The location of a secret: a value or a list entry that contains one.
     ///
     /// @param setting the dotted path
     /// @param masked the text without its secrets
     public record Place(String setting, String masked) {
 
-        /// Returns the texts that the masks replace in a value of this place.
+        /// Returns the secrets in a value at this location, that is, the parts that the masks replace.
         public List<String> secretsIn(Object value) {
             String text = value.toString();
             String[] parts = parts();
@@ -63,7 +63,8 @@ public final class ConfigSecrets {
             return List.copyOf(secrets);
         }
 
-        /// Returns the text with these secrets. It stays masked if their number differs.
+        /// Returns the text with the masks replaced by these secrets. It stays masked if the number of secrets differs
+        /// from the number of masks.
         public String with(List<String> secrets) {
             String[] parts = parts();
             if (secrets.size() != parts.length - 1) {
@@ -108,14 +109,14 @@ public final class ConfigSecrets {
                 .replaceAll("$1" + MASK + "@");
     }
 
-    /// The patterns are slow on thousands of access rules, which the first test spares them.
+    /// The cheap tests come first, because the patterns are slow on thousands of access rules.
     private static boolean hasSecret(String text) {
         return (text.contains("=") || text.contains(":") || text.contains("--"))
                 && (ASSIGNED.matcher(text).find() || IN_URL.matcher(text).find());
     }
 
-    /// Returns the values that have secrets. The entries of a list that differ only in their
-    /// secrets have the same place, and are returned in their order.
+    /// Returns the values that contain secrets, by location. The entries of a list that differ only in their secrets
+    /// share a location, and are returned in their order.
     public static Map<Place, List<Object>> of(ConfigDocument config) {
         Map<Place, List<Object>> found = new LinkedHashMap<>();
         var _ =
@@ -128,8 +129,8 @@ public final class ConfigSecrets {
         return found;
     }
 
-    /// Returns the places that have a mask instead of their secret. Asterisks that `current` has
-    /// too are somebody's choice of a value.
+    /// Returns the locations at which `earlier` has a mask instead of its secret. If `current` has the same asterisks,
+    /// they are the real value and are not reported.
     public static List<Place> missing(ConfigDocument earlier, ConfigDocument current) {
         Map<Place, List<Object>> present = of(current);
         return of(earlier).entrySet().stream()
@@ -139,7 +140,7 @@ public final class ConfigSecrets {
                 .toList();
     }
 
-    /// Says why an earlier configuration cannot be restored without these secrets.
+    /// Returns the error message for an earlier configuration that cannot be restored without these secrets.
     public static String notKept(Collection<Place> missing) {
         Set<String> settings = new TreeSet<>();
         missing.forEach(place -> settings.add(place.setting()));

@@ -5,8 +5,8 @@ import io.tamada.ha.model.Revision;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The writes of one key that a member has seen. A restore brings back a value together with its
-/// revision. That tells it from an operator who writes the earlier value again.
+/// The versions of one DCS key that a member has seen. Restoring the DCS from a backup brings back a value together
+/// with its old revision, which distinguishes a restore from an operator who writes the earlier value again.
 ///
 /// @param current the latest write; empty if the key does not exist
 /// @param replaced the earlier ones, newest first
@@ -14,10 +14,11 @@ public record KeyVersions(String current, List<String> replaced) {
 
     static final KeyVersions NONE = new KeyVersions("", List.of());
 
-    /// A write that only another member has seen.
+    /// A placeholder for a later version that only another member has seen.
     private static final KeyVersions LATER = new KeyVersions("later", List.of());
 
-    /// Stands for a revision of the content, with which a restore cannot be told from a write.
+    /// A placeholder for a revision that is a digest of the value. Such a revision cannot distinguish a restore from a
+    /// new write.
     private static final String UNCOUNTED = "uncounted";
 
     private static final int REPLACED_MAX = 32;
@@ -34,12 +35,13 @@ public record KeyVersions(String current, List<String> replaced) {
                         List.of());
     }
 
-    /// Another DCS has the same revisions for other values. Few bits suffice to tell them apart.
+    /// Returns a short digest of the value, because another DCS can have the same revisions for other values. A few
+    /// bits are enough to distinguish them.
     private static String digest(int hash) {
         return "#" + Integer.toHexString((hash ^ (hash >>> 16)) & 0xffff);
     }
 
-    /// Leaves out the digests, against which a secret in the value could be guessed.
+    /// Returns a copy without the digests, which could be used to guess a secret in the value.
     KeyVersions revisions() {
         return new KeyVersions(
                 revision(current), replaced.stream().map(KeyVersions::revision).toList());
@@ -50,7 +52,7 @@ public record KeyVersions(String current, List<String> replaced) {
         return digest < 0 ? write : write.substring(0, digest);
     }
 
-    /// Notes that another member has seen the current write replaced. Its [#revisions] are not
+    /// Marks the current version as replaced if another member has seen it replaced. That member's [#revisions] are not
     /// kept, because a restored DCS uses them again.
     KeyVersions learning(KeyVersions other) {
         return other.revisions().hasReplaced(revisions()) ? followedBy(LATER) : this;
@@ -64,7 +66,8 @@ public record KeyVersions(String current, List<String> replaced) {
         return replaced.contains(other.current) && !other.replaced.contains(current);
     }
 
-    /// A key that is created again may repeat its revisions, so a deletion ends the list.
+    /// Returns these versions with `next` as the current one. A deletion clears the list, because a key that is created
+    /// again may repeat its revisions.
     KeyVersions followedBy(KeyVersions next) {
         if (next.current.isEmpty() || current.isEmpty() || next.current.startsWith(UNCOUNTED)) {
             return next;

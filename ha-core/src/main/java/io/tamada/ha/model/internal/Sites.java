@@ -11,10 +11,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The sites of a cluster, such as data centers. A site orders and filters candidates, and never
-/// makes a member eligible.
+/// Functions on the sites of a cluster, such as data centers. Sites only rank and filter candidates; they never make a
+/// member eligible.
 ///
-/// Where the DCS names a site, a record has the name `site/NAME`, which no member or slot can have.
+/// In a DCS field that otherwise holds a member or a slot, a site is written as `site/NAME`. No member or slot can have
+/// such a name.
 public final class Sites {
     private static final String PREFIX = "site/";
 
@@ -53,7 +54,7 @@ public final class Sites {
                 .orElse(null);
     }
 
-    /// Returns the status of a leader in this site; null for none.
+    /// Returns the status with the leader's site set to `site`, or removed if that is null.
     public static ClusterStatus withCurrent(ClusterStatus status, @Nullable String site) {
         if (Objects.equals(site, current(status))) {
             return status;
@@ -77,9 +78,8 @@ public final class Sites {
         return member == null ? null : member.site();
     }
 
-    /// Ranks a candidate among those with the same WAL position; the highest wins. The leader stays
-    /// in its site, unless a switchover asks for another: then any other site comes before the old
-    /// one.
+    /// Ranks a candidate among those with the same WAL position; the highest wins. The last leader's site is preferred.
+    /// If a switchover requests a site, that site comes first and the last leader's site comes last.
     ///
     /// @param wanted the site of a switchover; null for none
     public static int rank(ClusterView view, MemberName candidate, @Nullable String wanted) {

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// Derives replication slot names from member names, and recognizes those of routine work.
+/// Derives replication slot names from member names, and recognizes the names of short-lived slots.
 public final class SlotNames {
 
-    /// The first is from PostgreSQL's `ReplicationSlotNameForTablesync`.
+    /// The first alternative is the format of PostgreSQL's `ReplicationSlotNameForTablesync`.
     private static final Pattern TRANSIENT =
             Pattern.compile("pg_\\d+_sync_\\d+_\\d+|citus_shard_(move|split)_slot_.*");
 

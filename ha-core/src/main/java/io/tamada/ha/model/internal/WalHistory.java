@@ -19,9 +19,9 @@ public final class WalHistory {
 
     /// How one history relates to another.
     public enum Relation {
-        /// The other has all of its WAL.
+        /// The other history contains all WAL of this one.
         CONTAINED,
-        /// It has all WAL of the other, and more.
+        /// This history contains all WAL of the other, and more.
         EXTENDS,
         /// Each has WAL that the other lacks. `pg_rewind` can repair this.
         FORKED,
@@ -135,7 +135,8 @@ public final class WalHistory {
         return Relation.UNKNOWN;
     }
 
-    /// Any later promotion may be the earliest in the WAL: see [TimelineHistory#effective].
+    /// Whether this history leaves the timeline before the position. All later promotions are checked, because switch
+    /// points can decrease: see [TimelineHistory#effective].
     private boolean leavesBefore(int left, Lsn position) {
         return promotions.stream()
                 .anyMatch(p -> p.timeline().value() > left && position.isAfter(p.at()));

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a member's [StoredRecords], and its copy of the dynamic configuration, with its data.
+/// Stores a member's [StoredRecords] and its copy of the dynamic configuration together with its data.
 public interface RecordStorage extends AutoCloseable {
 
-    /// Keeps nothing, so the records end with the agent.
+    /// Stores nothing, so the records are lost when the agent exits.
     RecordStorage NONE =
             new RecordStorage() {
                 @Override
@@ -22,11 +22,10 @@ public interface RecordStorage extends AutoCloseable {
                 public void keep(StoredRecords records) {}
             };
 
-    /// Returns what an earlier agent of this member has kept. Called once, before the first HA
-    /// cycle.
+    /// Returns the records that an earlier run of the agent has stored. Called once, before the first HA cycle.
     StoredRecords read();
 
-    /// Called after every decision. Returns immediately and never fails, because a full or hung
+    /// Stores the records. Called after every decision. Returns immediately and never fails, because a full or hung
     /// disk must not stop a primary.
     void keep(StoredRecords records);
 
@@ -36,7 +35,7 @@ public interface RecordStorage extends AutoCloseable {
     ///   or a task may be replacing it
     default void start(Supplier<@Nullable SystemId> data) {}
 
-    /// Reports that a task may have replaced the data, or held back a write. Returns immediately.
+    /// Reports that a task may have replaced the data, or may have delayed a write of the records. Returns immediately.
     default void dataChanged() {}
 
     /// Returns the dynamic configuration that the member last had; empty if none was saved.

@@ -3,12 +3,13 @@ package io.tamada.ha.port.internal;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A drop, kill or deletion that the manager of the local server has performed, for the journal.
+/// A destructive action on the local server, such as dropping a slot, killing a process or deleting data, as recorded
+/// in the journal.
 ///
-/// @param id names its kind, as the ID of a rule names a decision
+/// @param id identifies the kind of action, as a rule ID identifies a kind of decision
 /// @param text what was done, and to what
-/// @param because why
-/// @param failure null if it has succeeded
+/// @param because the reason for the action
+/// @param failure the error; null if the action succeeded
 public record ServerAction(String id, String text, String because, @Nullable String failure) {
 
     /// The facts of its journal entry, which distinguish it from a decision.

@@ -7,10 +7,10 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import java.util.List;
 
-/// A part of a member that follows what the engine sees of the server, and does to it.
+/// Is notified of the engine's probes of the local server and of its tasks on it.
 public interface ServerListener {
 
-    /// Follows one task, on its thread.
+    /// Is notified of the progress of one task, on the task's thread.
     interface TaskListener {
         TaskListener NONE = new TaskListener() {};
 
@@ -22,7 +22,7 @@ public interface ServerListener {
         /// Called if the stop is cancelled at that point. The server keeps running.
         default void stopCancelled() {}
 
-        /// Returns the result that the engine gets.
+        /// Called when the task has ended. Returns the result to report to the engine.
         default TaskResult ended(TaskResult result) {
             return result;
         }

@@ -1,4 +1,4 @@
-/// Help for Tamada's own implementations of the ports.
+/// Support for Tamada's own implementations of the interfaces in `io.tamada.ha.port`.
 @NullMarked
 package io.tamada.ha.port.internal;
 
