@@ -18,9 +18,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
-/// Citus's table of nodes behind as much of JDBC as is used for it. As with Citus, servers are
-/// added and removed only while the primaries of all groups are reached, and a standby's row is
-/// changed only in the transactional mode of metadata synchronization.
+/// An in-memory `pg_dist_node` behind the part of JDBC that the coordinator uses. As in Citus,
+/// servers can be added and removed only while the primaries of all groups are reachable, and a
+/// standby's row can be changed only in the transactional mode of metadata synchronization.
 final class CitusDatabaseInMemory implements Citus.Databases {
 
     private final Set<NodeAddress> lost;

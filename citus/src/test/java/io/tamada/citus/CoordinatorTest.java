@@ -34,7 +34,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
-/// The coordinator finds out by itself what no group has told it.
+/// The coordinator keeps `pg_dist_node` up to date, also when a group sends no event.
 class CoordinatorTest {
 
     private static final Duration TTL = Duration.ofSeconds(30);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Every small world: whatever the table says, it gets to say what is, step by step, and each step
-/// is one that Citus allows.
+/// Checks all small combinations of table and group: the computed changes bring the table to the
+/// group's state, and Citus allows each of them.
 class NodeTableTest {
 
     private static final List<NodeAddress> SERVERS =

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// A store whose answers about the lease are written down beforehand. For the rest it has none.
+/// A DCS with scripted responses to lease requests. It supports no other requests.
 public final class ScriptedStore implements DistributedConfigStore {
 
     private final Deque<Function<Deadline, LeaseResult>> answers = new ArrayDeque<>();

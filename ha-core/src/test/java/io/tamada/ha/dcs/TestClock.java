@@ -4,7 +4,7 @@ import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
 
-/// A clock that stands until it is moved.
+/// A clock that advances only when the test tells it to.
 final class TestClock implements TimeSource {
 
     private long nanos = 1_000_000_000L;

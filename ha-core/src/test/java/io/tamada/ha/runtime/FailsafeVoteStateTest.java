@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The member's word binds it to one at a time.
+/// A member's failsafe consent to one member and its vote for another exclude each other.
 class FailsafeVoteStateTest {
 
     private static final MemberName ME = MemberName.of("me");

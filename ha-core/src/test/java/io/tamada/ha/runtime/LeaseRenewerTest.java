@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The second line, beside an engine that does nothing unless a test says so. Time passes only
-/// while the renewer waits.
+/// Tests the lease renewer as the second line of defense, with an HA loop that does nothing unless
+/// the test says so. Time passes only while the renewer waits.
 class LeaseRenewerTest {
 
     private static final MemberName ME = MemberName.of("me");

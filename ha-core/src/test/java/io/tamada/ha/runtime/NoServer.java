@@ -12,7 +12,7 @@ import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.ha.time.Deadline;
 
-/// No data, and nothing that could be done about it.
+/// A PostgreSQL control that reports no data and performs no operations.
 class NoServer implements PostgresControl {
     @Override
     public LocalPostgres look(Deadline by) {

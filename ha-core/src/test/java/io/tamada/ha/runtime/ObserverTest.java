@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What another thread does while the engine looks.
+/// Tests changes that other threads make while the engine collects an observation.
 class ObserverTest {
 
     private static final MemberName ME = MemberName.of("me");

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
-/// What is around an engine of which only a part is looked at: no server, no other members.
+/// An engine context without a server or other members, for testing one part of the engine.
 final class StubContext {
 
     private static final Duration TTL = Duration.ofSeconds(30);
