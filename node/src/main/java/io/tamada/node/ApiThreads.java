@@ -6,11 +6,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 
-/// Runs the application's calls on threads of the node, while the caller waits.
+/// Runs the application's calls on platform threads of the node, while the caller waits.
 ///
-/// The caller may be a virtual thread. If that got no carrier while it held or awaited a lock of
-/// the node, it would block the HA loop. And the threads that libraries start would inherit its
-/// priority and thread-local values.
+/// The caller may be a virtual thread. A virtual thread that is not scheduled while it holds or
+/// waits for a lock of the node would block the HA loop. Also, the threads that libraries start
+/// would inherit the caller's priority and thread-local values.
 final class ApiThreads {
 
     private static final int AT_ONCE_MAX = 8;
@@ -25,7 +25,8 @@ final class ApiThreads {
         T run() throws E;
     }
 
-    /// Passes an interrupt on to the call, and still waits for its end.
+    /// Runs a call and returns its result. If the caller is interrupted, the call is interrupted
+    /// too, and the caller still waits for it to end.
     <T, E extends Exception> T call(Class<E> failure, Call<T, E> call)
             throws E, InterruptedException {
         try {
@@ -39,7 +40,7 @@ final class ApiThreads {
         }
     }
 
-    /// The same for a call that leaves an interrupt set.
+    /// Like [#call], for a call that reports an interrupt by leaving the interrupt flag set.
     <T, E extends Exception> T callUninterruptibly(Class<E> failure, UninterruptibleCall<T, E> call)
             throws E {
         try {

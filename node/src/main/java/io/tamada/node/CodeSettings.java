@@ -2,8 +2,8 @@ package io.tamada.node;
 
 import io.tamada.ha.model.ConfigDocument;
 
-/// The settings that a program has given to a node.
+/// The settings that an application has passed to a node through the Java API.
 ///
-/// @param given those of the builder, or of the last reload with a map
+/// @param given the settings of the builder, or of the last reload with a map
 /// @param reloaded single values that were reloaded since; they override all other sources
 record CodeSettings(ConfigDocument given, ConfigDocument reloaded) {}

@@ -23,11 +23,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The last dynamic configurations that this member has seen, newest first, with their secrets
-/// masked. Each member keeps its own, so it covers every writer of the DCS and needs no key there.
-/// A pause is not a change.
+/// masked. Each member keeps its own history, so it records changes by any writer and needs no key
+/// in the DCS. Pausing or resuming the cluster is not recorded as a change.
 ///
-/// @param secrets those of the newest configuration, which are never stored. They tell whether the
-///   next one has other secrets.
+/// @param secrets the secrets of the newest configuration. They are kept only in memory, to detect
+///     whether the next configuration changes a secret.
 record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
 
     static final ConfigHistory EMPTY = new ConfigHistory(List.of(), Map.of());
@@ -39,13 +39,15 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
 
     private static final String PAUSE = "pause";
 
-    /// @param replaced the secrets of the entry before it that this one has changed or removed
+    /// One version of the dynamic configuration.
+    ///
+    /// @param replaced the secrets of the previous version that this version has changed or removed
     record Entry(Instant time, ConfigDocument masked, List<Place> replaced) {}
 
     ConfigHistory {
         int kept = 0;
         long characters = 0;
-        // One change can always be undone.
+        // Always keep two entries, so that the last change can be undone.
         while (kept < Math.min(entries.size(), ENTRIES_MAX)
                 && (kept < 2 || characters < CHARACTERS_MAX)) {
             characters += ConfigLimit.characters(entries.get(kept++).masked());
@@ -53,7 +55,8 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
         entries = List.copyOf(entries.subList(0, kept));
     }
 
-    /// Returns this history if the configuration is its newest.
+    /// Returns the history with a configuration added, or this history if the configuration has not
+    /// changed.
     ConfigHistory with(ConfigDocument seen, Instant now) {
         ConfigDocument config = withPause(seen, null);
         ConfigDocument masked = ConfigSecrets.masked(config);
@@ -74,8 +77,8 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
         return new ConfigHistory(all, next);
     }
 
-    /// Returns the values that the places of a configuration have with the secrets of the next one.
-    /// A command or a rule that was edited takes those of the text that succeeded it.
+    /// Fills the masked secrets of a configuration with the secrets of the configuration that
+    /// followed it. A command or a rule that was edited gets the secrets of its edited version.
     private static Map<Place, List<Object>> carriedBack(
             Map<Place, List<Object>> next, ConfigDocument masked) {
         Map<Place, List<Object>> values = ConfigSecrets.of(masked);
@@ -155,7 +158,8 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
         return ConfigDocument.of(root);
     }
 
-    /// Earlier releases read the field `config`, and would take a mask in it for the secret.
+    /// Returns the history as JSON. The configuration is stored in the field `masked`, because
+    /// earlier releases read the field `config` and would mistake a mask for the secret.
     String text() {
         return Json.compact(entries.stream().map(ConfigHistory::tree).toList());
     }
@@ -173,7 +177,8 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
                                 .toList()));
     }
 
-    /// Skips the entries that it does not understand, and masks those of earlier releases.
+    /// Parses a stored history. Skips invalid entries, and masks the secrets in entries that
+    /// earlier releases have written.
     ///
     /// @param last the configuration that the member had when it wrote the text
     /// @throws JsonException if the text is not JSON

@@ -58,7 +58,7 @@ final class ConfigHistoryFile implements AutoCloseable {
         return history;
     }
 
-    /// Keeps the file up to date until closed.
+    /// Starts a thread that keeps the file up to date until this object is closed.
     void follow(HaNode node) {
         Subscription events = node.listen(_ -> wakeUps.release());
         PlatformThreads.start("config-history", () -> keepWriting(node, events));
@@ -73,7 +73,8 @@ final class ConfigHistoryFile implements AutoCloseable {
                 boolean ours = status.view() != null && status.role() != MemberRole.UNINITIALIZED;
                 boolean up = status.postgres().isUp();
                 if (up && !wasUp) {
-                    // A clone or a rewind may have brought the file of its source.
+                    // A clone or a rewind may have replaced the file with that of the source
+                    // member.
                     saved = ConfigHistory.EMPTY;
                 }
                 wasUp = up;

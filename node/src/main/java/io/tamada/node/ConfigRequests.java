@@ -16,7 +16,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Answers questions about the dynamic configuration with this member's settings and PostgreSQL.
+/// Checks proposed changes of the dynamic configuration against this member's settings and server,
+/// and serves the history of changes.
 record ConfigRequests(
         HaNode node,
         LiveSettings live,
@@ -88,7 +89,8 @@ record ConfigRequests(
         return changes.history(node).previous(current, steps);
     }
 
-    /// Waits until the status shows the result of a reload, including that of its trial.
+    /// Waits until the status shows the result of a reload, including whether PostgreSQL has
+    /// accepted the new configuration.
     ///
     /// @return false if the deadline or an interrupt has come first; the interrupt stays set
     boolean awaitReload(Deadline by) {

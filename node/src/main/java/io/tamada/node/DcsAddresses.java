@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/// Lets a reload change the addresses of the DCS, but not the DCS. A primary that moved alone would
-/// lead in the new one, while a standby is promoted in the old.
+/// Allows a reload to change the addresses of the DCS, as long as they lead to the same DCS. If
+/// only the primary moved to another DCS, it would lead there while a standby is promoted in the
+/// old one.
 final class DcsAddresses {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -33,8 +34,11 @@ final class DcsAddresses {
                                 next.document().at(provider.section(), key)));
     }
 
-    /// @param moved an observer's connection to the new addresses, which is closed
-    /// @throws IOException unless it shows what the member has last seen
+    /// Checks that the new addresses lead to the DCS that the member uses now.
+    ///
+    /// @param moved an observer's connection to the new addresses; this method closes it
+    /// @throws IOException if the DCS cannot be read there, or differs from what the member has
+    ///     last seen
     static void check(
             String section,
             DistributedConfigStore moved,
@@ -60,7 +64,8 @@ final class DcsAddresses {
         }
     }
 
-    /// A member that has lost its DCS does not know who leads now.
+    /// Compares the system identifier and the leader. The leader is not compared while the member
+    /// cannot reach its DCS, because it may have changed.
     private static boolean isSame(ClusterView there, HaStatus member) {
         ClusterView here = member.view();
         return here == null

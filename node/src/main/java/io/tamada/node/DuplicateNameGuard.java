@@ -65,7 +65,8 @@ final class DuplicateNameGuard implements DistributedConfigStore {
     private final Runnable onDuplicate;
     private volatile NameState state = NameState.UNKNOWN;
 
-    /// The key that another agent had written when this one started; null if there was none.
+    /// The member key that another agent had written when this agent started; null if there was
+    /// none.
     private @Nullable MemberStatus foreignKey;
 
     private enum NameState {
@@ -116,7 +117,8 @@ final class DuplicateNameGuard implements DistributedConfigStore {
 
     private ReadResult checked(ReadResult result, Deadline by) throws InterruptedException {
         if (result instanceof ReadResult.Seen(ClusterView view)) {
-            // The engine has not seen this state yet, and does not run during a major upgrade.
+            // Tell the peer client about the cluster here, because the HA engine has not seen this
+            // state yet, and does not run during a major upgrade.
             peers.expectCluster(scope, view);
             check(view.member(name), by);
         }
@@ -164,7 +166,8 @@ final class DuplicateNameGuard implements DistributedConfigStore {
                 : peers.isAlive(peer, timeout) && !reachesThisAgent(apiUrl);
     }
 
-    /// Tells this agent from another at the same address: this one has not read the DCS yet.
+    /// Whether the agent at this address has read the DCS. This agent has not yet, so such an agent
+    /// is another one at the same address.
     private boolean hasSeenStore(Peer peer, Deadline by) throws InterruptedException {
         try {
             return relay.forward(peer, "GET", "/patroni", null, by)

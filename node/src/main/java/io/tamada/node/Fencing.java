@@ -58,13 +58,15 @@ final class Fencing {
         return Watchdog.both(guard, watchdog);
     }
 
-    /// Returns why this configuration would keep the member from leading; null if it would not.
+    /// Returns why the watchdog settings would prevent this member from becoming the leader; null
+    /// if they would not.
     @Nullable String obstacle(LocalConfiguration local, ClusterSettings cluster) {
         return watchdog.obstacle(watchdogSettings(local), cluster.timings().ttl());
     }
 
-    /// Refuses a configuration that takes away the only fencing, or could leave nobody able to
-    /// lead. While another member leads, this one may become unable to, and reports that.
+    /// Refuses a configuration that removes the member's only fencing, or could leave the cluster
+    /// without a member that can lead. While another member is the leader, a configuration that
+    /// prevents this member from leading is accepted, and the member reports the problem.
     void checkReload(LocalConfiguration local, HaStatus status) throws IOException {
         Optional<Diagnostic> refusal = FencingCheck.refusal(local, guard.failure());
         if (refusal.isPresent() && FencingCheck.refusal(applied, guard.failure()).isEmpty()) {

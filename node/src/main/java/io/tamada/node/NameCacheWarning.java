@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Warns if the JVM keeps a host name for too long to follow the DCS to another address. The cache
+/// Warns if the JVM caches DNS results for too long to follow the DCS to another address. The cache
 /// belongs to the application that embeds the member, so the member does not change it.
 final class NameCacheWarning {
 
@@ -17,8 +17,8 @@ final class NameCacheWarning {
         this.log = log;
     }
 
-    /// Warns once after each change of the ttl. Between a renewal that fails and the stop of the
-    /// primary lies about half of it.
+    /// Warns at most once for each change of the ttl. The limit is half the ttl, which is about the
+    /// time between a failed lease renewal and the stop of the primary.
     synchronized void check(Duration ttl) {
         if (!ttl.equals(checked) && cache.compareTo(ttl.dividedBy(2)) >= 0) {
             log.accept(

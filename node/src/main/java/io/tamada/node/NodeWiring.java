@@ -136,7 +136,7 @@ final class NodeWiring {
         settings.problems().forEach(problem -> LOG.log(System.Logger.Level.WARNING, problem));
         PostgresSettings postgresSettings = live.postgres(settings);
         RestSettings restSettings = RestSettings.of(local.document().section("restapi"));
-        // It reads the earlier entries while the other components start.
+        // The journal reads its earlier entries while the other components start.
         JournalFile journal = added(parts, journal(first.dataDir()));
 
         SwappablePeers peers = added(ofAgent, new SwappablePeers(PeerClients.open(local)));
@@ -208,7 +208,8 @@ final class NodeWiring {
         Reloaded everywhere =
                 next -> {
                     fencing.checkReload(next, agent.status());
-                    // An embedded DCS rejects another group by itself.
+                    // An embedded DCS needs no check, because it rejects the addresses of another
+                    // Raft group itself.
                     if (store.servers().isEmpty()
                             && DcsAddresses.differ(
                                     providers.forSection(next.storeSection()),
@@ -364,7 +365,8 @@ final class NodeWiring {
             throw new NodeException(obstacle);
         }
         LocalPostgres seen = postgres.look(Deadline.after(time, FIRST_PROBE_TIMEOUT));
-        // A managed server needs its agent, and a reload can still supply the right password.
+        // Refuse only a server that no agent has managed yet. A managed server needs its agent, and
+        // a reload can still supply the right password.
         if (postgres.wasNeverManaged()
                 && seen instanceof LocalPostgres.Unresponsive unresponsive
                 && postgres.wasPasswordRejected()) {
@@ -373,7 +375,7 @@ final class NodeWiring {
                             + unresponsive.problem()
                             + "); correct them in the configuration, or change the user's password in PostgreSQL");
         }
-        // The children of a dead postmaster must not run on until the DCS has been opened.
+        // Stop the backends of a dead postmaster now, because opening the DCS can take a long time.
         boolean _ = postgres.fenceOrphans();
     }
 

@@ -47,7 +47,8 @@ final class OverriddenSettings {
         return overridden;
     }
 
-    /// Each parameter is a setting of its own, and its name is case-insensitive.
+    /// Flattens a section into named settings. Each parameter is a separate setting, and names are
+    /// case-insensitive.
     private static Map<String, String> settings(ConfigDocument section) {
         Map<String, String> settings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         section.root()

@@ -4,10 +4,11 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
 import java.util.List;
 
-/// The alarm from a refused reload until one succeeds. The member works with what it has loaded
-/// earlier, so nothing else shows that its files are unusable until it is restarted.
+/// The alarm that is raised after a refused reload, until a reload succeeds. The member keeps
+/// running with its previous configuration, so without the alarm nobody would notice the invalid
+/// files before the next restart.
 final class ReloadAlarm {
-    /// It is published without a login, so it does not quote the configuration.
+    /// Alarms can be read without authentication, so the text does not quote the configuration.
     private static final Finding PROBLEM =
             AlarmCode.warning("reload_refused", "Reload was refused")
                     .finding(

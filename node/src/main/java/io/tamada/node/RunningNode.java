@@ -56,7 +56,7 @@ final class RunningNode implements HostProgram {
 
     private static final System.Logger LOG = System.getLogger(RunningNode.class.getName());
 
-    /// The agent prints what is logged here as CRITICAL.
+    /// The agent prints the records of this logger with the level CRITICAL.
     private static final System.Logger CRITICAL = System.getLogger("io.tamada.ha.critical");
 
     /// The exit code of a shutdown that has left WAL unarchived.
@@ -64,7 +64,8 @@ final class RunningNode implements HostProgram {
 
     private static final Duration RELOAD_WAIT = Duration.ofSeconds(1);
 
-    /// The alarms with which PostgreSQL lacks a part of its configuration, or would not restart.
+    /// The alarms which show that a part of PostgreSQL's configuration is not in effect, or that a
+    /// restart would fail.
     private static final List<AlarmCode> NOT_IN_EFFECT =
             List.of(
                     ServerAlarms.SETTING_REJECTED,
@@ -93,7 +94,8 @@ final class RunningNode implements HostProgram {
     private final AtomicBoolean stopping = new AtomicBoolean();
     private volatile @Nullable RestServer rest;
 
-    /// The manager of the server when a graceful shutdown began.
+    /// The manager of the server at the start of a graceful shutdown. It archives the remaining WAL
+    /// afterwards.
     private volatile @Nullable PostgresManager stopped;
 
     /// Combines the components of a member.
@@ -174,7 +176,8 @@ final class RunningNode implements HostProgram {
         agent.close();
     }
 
-    /// Synchronized, so that a reload does not reopen anything.
+    /// Closes the components and sets the exit code. It is synchronized, so that a concurrent
+    /// reload cannot reopen a component.
     private synchronized void end(int code, List<AutoCloseable> parts) {
         rehearsals.close();
         closeAll(parts);
@@ -253,8 +256,8 @@ final class RunningNode implements HostProgram {
         return rejected.isEmpty() ? outcome : new ReloadOutcome.Incomplete(rejected);
     }
 
-    /// A reload may replace the listener of the request that has asked for it. That interrupts the
-    /// wait.
+    /// Runs a reload on a separate thread and waits for its outcome. The reload may replace the
+    /// REST listener that received the request, which interrupts the waiting thread.
     private ReloadOutcome inBackground(Duration atMost) {
         CompletableFuture<ReloadOutcome> own = new CompletableFuture<>();
         CompletableFuture<ReloadOutcome> queued = nextReload.compareAndExchange(null, own);
@@ -282,6 +285,7 @@ final class RunningNode implements HostProgram {
         }
     }
 
+    /// Reads and applies the configuration on the calling thread.
     /// @return the changes that need a restart of the agent
     synchronized List<String> reloadNow() throws NodeException {
         if (ended.isDone()) {

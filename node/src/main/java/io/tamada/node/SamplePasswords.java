@@ -5,14 +5,14 @@ import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
 import java.util.List;
 
-/// The alarm for a password that anyone can look up.
+/// The alarm for a password from the sample configurations, which is publicly known.
 final class SamplePasswords {
     private static final AlarmCode CODE =
             AlarmCode.warning("unsafe_password", "Password is not safe");
 
     private SamplePasswords() {}
 
-    /// The alarm is published without a login, so it does not name the settings.
+    /// Alarms can be read without authentication, so the text does not name the settings.
     static List<Finding> problems(LocalConfiguration local) {
         return local.samplePasswords().isEmpty()
                 ? List.of()

@@ -108,12 +108,13 @@ public final class TamadaNode implements AutoCloseable {
                         running.ended()
                                 .get(by.within(POLL).remaining().toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException | ExecutionException _) {
-                // The next round looks at the status again.
+                // The next iteration checks the status again.
             }
         }
     }
 
-    /// The server of a bootstrap is still being set up, and a leader's may still be read-only.
+    /// Whether PostgreSQL is ready for clients. A running server is not ready while a task such as
+    /// the bootstrap is in progress, or while a new leader is still being promoted.
     private boolean isServing(NodeStatus now) {
         HaStatus details = now.details();
         boolean promoting =

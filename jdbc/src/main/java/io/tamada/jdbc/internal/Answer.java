@@ -29,11 +29,11 @@ sealed interface Answer {
             long askedAt)
             implements Answer {}
 
-    /// Which cluster a member's data is from.
+    /// Identifies the cluster that a member's data directory belongs to.
     ///
-    /// @param systemId null if it has no data
-    /// @param upgrade the system identifiers of the last major upgrade, if the cluster goes on with
-    ///   this data
+    /// @param systemId null if the member has no data
+    /// @param upgrade the system identifiers of the last major upgrade, if the cluster continues
+    ///     with this data
     record Data(@Nullable String systemId, List<String> upgrade) {}
 
     enum Role {
@@ -45,9 +45,10 @@ sealed interface Answer {
         /// The leader of a standby cluster.
         STANDBY_LEADER,
         STANDBY,
-        /// A standby that holds the leader key. Its server accepts writes before it says so.
+        /// A standby that holds the leader key and is being promoted. Its server accepts writes
+        /// before the member reports the new role.
         SUCCESSOR,
-        /// Not running, or a primary that does not lead.
+        /// A member whose server is not running, or a primary that is not the leader.
         OTHER;
 
         boolean isStandby() {

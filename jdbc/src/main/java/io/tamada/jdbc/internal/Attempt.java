@@ -45,7 +45,7 @@ final class Attempt {
         return result.isDone();
     }
 
-    /// The result of an attempt that is done.
+    /// Returns the session of a finished attempt, or throws its error.
     Session session() throws SQLException {
         try {
             return result.join();
@@ -59,7 +59,7 @@ final class Attempt {
         }
     }
 
-    /// Ends the attempt, and its session if it has or gets one.
+    /// Cancels the attempt, and closes its session, even one that is opened later.
     void cancel() {
         CompletableFuture<Void> unused = result.thenAccept(Session::discard);
         if (!result.isDone()) {
@@ -67,11 +67,11 @@ final class Attempt {
         }
     }
 
-    /// The role is checked here, because pgjdbc's `targetServerType` fails in a way that cannot be
-    /// told from an invalid setting.
+    /// Logs in and checks the server's role. pgjdbc's `targetServerType` is not used for that,
+    /// because its error cannot be distinguished from that of an invalid setting.
     private Session logIn(ConnectionSettings settings, ClusterWatcher watcher) throws SQLException {
         Properties properties = settings.forDriver();
-        // pgjdbc then sends application_name with the login, and spares a round trip for it.
+        // pgjdbc then sends application_name with the login, which saves a round trip.
         properties.putIfAbsent("assumeMinServerVersion", "9.0");
         TrustedHostVerifier.install(
                 properties, candidate.address(), watcher.trustedHosts(candidate));

@@ -15,8 +15,8 @@ import org.postgresql.util.PSQLWarning;
 /// commit as a success with a warning, although a failover can lose it.
 final class CancelledWaits {
 
-    /// The warning has only the generic SQLSTATE, and its text is translated. The name of the
-    /// function that raises it is not.
+    /// The PostgreSQL function that raises the warning. It identifies the warning, whose SQLSTATE
+    /// is generic and whose text is translated.
     private static final String ROUTINE = "SyncRepWaitForLSN";
 
     private static final Set<String> HIDING_LEVELS = Set.of("error", "fatal", "panic");
@@ -51,8 +51,9 @@ final class CancelledWaits {
         }
     }
 
-    /// Whether commits need a standby, or the server does not say. An agent cancels waits only
-    /// after it has emptied `synchronous_standby_names`, which it never does in strict mode.
+    /// Whether commits need a synchronous standby; also true if the server cannot be asked. An
+    /// agent cancels waits only after it has emptied `synchronous_standby_names`, which it never
+    /// does in strict mode.
     static boolean mayNeedStandby(Connection connection) {
         try {
             int timeout = connection.getNetworkTimeout();
@@ -77,7 +78,7 @@ final class CancelledWaits {
         revealWarnings(connection, show(connection, "client_min_messages"));
     }
 
-    /// The same, if the session's level is known.
+    /// Lowers `client_min_messages` if necessary, when the session's level is already known.
     static void revealWarnings(Connection connection, String level) throws SQLException {
         if (HIDING_LEVELS.contains(level)) {
             connection
@@ -86,7 +87,8 @@ final class CancelledWaits {
         }
     }
 
-    /// Neither begins a transaction nor takes a snapshot in the application's.
+    /// Returns the value of a parameter, without beginning a transaction or taking a snapshot in
+    /// the application's transaction.
     private static String show(Connection connection, String parameter) throws SQLException {
         ResultSet row = connection.unwrap(BaseConnection.class).execSQLQuery("SHOW " + parameter);
         try {

@@ -16,10 +16,10 @@ import java.util.WeakHashMap;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the [Topology] of a cluster current, and aborts the sessions on a deposed primary.
+/// Keeps the [Topology] of a cluster up to date, and aborts the sessions on a former primary.
 ///
-/// It polls only while it is in use, so a driver, which is never closed, leaves no threads behind.
-/// It remembers the members in between.
+/// It polls only while it is in use, because a JDBC driver is never closed and must leave no
+/// threads behind. It remembers the members while it does not poll.
 public final class ClusterWatcher {
 
     private static final Logger LOG = Logger.getLogger(ClusterWatcher.class.getName());
@@ -36,7 +36,8 @@ public final class ClusterWatcher {
     private final ApiTls tls;
     private final Polls polls = new Polls();
 
-    /// Weak, so that pgjdbc can still clean up a connection that the application has leaked.
+    /// The open sessions. The references are weak, so that pgjdbc can still clean up a connection
+    /// that the application has leaked.
     private final Set<Session> sessions = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final Set<Connector> waiting = new HashSet<>();
@@ -45,6 +46,7 @@ public final class ClusterWatcher {
     private long neededUntil = System.nanoTime();
     private boolean closed;
 
+    /// Creates a watcher that is not shared.
     /// @param seeds the REST APIs to ask first
     /// @param fallbackHosts servers to try, besides the listed ones, while no primary is confirmed
     public ClusterWatcher(Set<Endpoint> seeds, List<Address> fallbackHosts, ApiTls tls) {
@@ -56,6 +58,7 @@ public final class ClusterWatcher {
         tls = key.tls();
     }
 
+    /// Returns the watcher that all connections with these settings share.
     /// @throws IOException if the TLS files are unusable
     static synchronized ClusterWatcher shared(
             Set<Endpoint> seeds, List<Address> fallbackHosts, ApiTls tls, @Nullable String systemId)
@@ -137,14 +140,15 @@ public final class ClusterWatcher {
         return topology.trustedHosts(server);
     }
 
+    /// Checks the server of a new connection.
     /// @throws SQLException if the server belongs to another cluster, or is a former primary
     synchronized Login identify(Candidate server, ServerFacts facts) throws SQLException {
         return topology.identify(server, facts, System.nanoTime());
     }
 
-    /// Starts to watch over a session.
+    /// Registers a session, so that it is aborted when another server becomes the primary.
     ///
-    /// @return false if its server was deposed during the login
+    /// @return false if that has already happened during the login
     synchronized boolean admit(Session session) {
         return !isDeposed(session, System.nanoTime()) && sessions.add(session);
     }
@@ -153,7 +157,7 @@ public final class ClusterWatcher {
         return topology.refusesReads(login, maxLag, System.nanoTime());
     }
 
-    /// What is wrong with the REST APIs, for an error message.
+    /// Returns the problems with the REST APIs, for an error message.
     synchronized List<String> problems() {
         List<String> problems = new ArrayList<>();
         topology.failures().forEach((endpoint, cause) -> problems.add(endpoint + ": " + cause));

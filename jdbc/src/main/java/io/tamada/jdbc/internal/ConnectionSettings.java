@@ -37,7 +37,8 @@ public final class ConnectionSettings {
     private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
     private static final String DATABASE = "PGDBNAME";
 
-    /// Tools such as jOOQ recognize the optional part.
+    /// The form of a URL. The optional `postgresql:` lets tools such as jOOQ recognize the
+    /// database.
     private static final Pattern URL =
             Pattern.compile(PREFIX + "(?:postgresql:)?//([^/?]+)(?:/([^/?]*))?(?:\\?(.*))?");
 
@@ -204,6 +205,7 @@ public final class ConnectionSettings {
         return new ConnectionSettings(seeds, database, changed, target);
     }
 
+    /// Replaces the login timeout.
     /// @param seconds 0 keeps the configured timeout
     public ConnectionSettings withLoginTimeout(int seconds) {
         Map<String, String> changed = new HashMap<>(properties);
@@ -227,7 +229,8 @@ public final class ConnectionSettings {
         return new Connector(watcher, complete, complete.validate()).connect();
     }
 
-    /// Reports the usual mistakes even while no server is reachable.
+    /// Validates the settings, so that common mistakes are reported even while no server is
+    /// reachable.
     ///
     /// @return the login timeout
     private Duration validate() throws SQLException {

@@ -14,14 +14,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One call for a connection: tries the watcher's candidates until one accepts or the login timeout
-/// ends. A slow attempt is not given up, but the next candidate is tried beside it.
+/// Handles one request for a connection: it tries the watcher's candidates until one accepts or the
+/// login timeout expires. A slow attempt continues while the next candidate is tried in parallel.
 final class Connector {
 
     private static final long STAGGER = Duration.ofMillis(500).toNanos();
 
-    /// The pause after an outage doubles from the first to the longest: a promotion is usually
-    /// about to end.
+    /// The delay before a retry doubles from `RETRY_FIRST` to `RETRY_LONGEST`. It starts short,
+    /// because the outage is usually a promotion that is about to finish.
     private static final long RETRY_FIRST = Duration.ofMillis(25).toNanos();
 
     private static final long RETRY_LONGEST = Duration.ofMillis(200).toNanos();
@@ -62,7 +62,8 @@ final class Connector {
         return System.nanoTime() - begun < Math.min(FIRST_ANSWERS, timeout.toNanos() / 2);
     }
 
-    /// Whether what the watcher knows has not led to a server.
+    /// Whether there is no candidate, or an attempt has failed. The members are then polled more
+    /// often.
     boolean isStuck() {
         return stuck;
     }
@@ -119,8 +120,9 @@ final class Connector {
         return null;
     }
 
-    /// An error that is not an outage ends the call, but only after every candidate has had its
-    /// turn: another server may accept the login. The refusal of another cluster does not count.
+    /// Throws an error that is not an outage, but only after every candidate has been tried,
+    /// because another server may accept the login. An error from a server that may belong to
+    /// another cluster is ignored.
     private void failIfRejected(List<Candidate> candidates) throws SQLException {
         if (failures.keySet().containsAll(candidates)) {
             for (Candidate candidate : candidates) {

@@ -9,7 +9,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/// Tells outages, which are worth waiting for, from errors that another attempt would repeat.
+/// Distinguishes outages, which are worth waiting for, from errors that another attempt would
+/// repeat.
 final class Failures {
 
     /// The SQLSTATE of a connection that could not be established.

@@ -13,9 +13,10 @@ import java.util.TreeMap;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which members and servers belong to the cluster. Addresses are reused and scopes are not
-/// unique, so they must have its system identifier. A restored copy has that too, so they must also
-/// have a scope that was first found at an address in the URL. Not thread-safe.
+/// Decides which members and servers belong to the cluster. They must have the cluster's system
+/// identifier, because addresses are reused and scopes are not unique. A restored copy has the same
+/// identifier, so they must also have a scope that was first reported by an address in the URL. Not
+/// thread-safe.
 final class Identity {
 
     /// The value of `systemIdentifier` that leaves only the scope to compare.
@@ -26,13 +27,14 @@ final class Identity {
     private final Set<Endpoint> seeds;
     private final boolean anyData;
 
-    /// The seeds that have not yet responded as a member, and so can still add a scope.
+    /// The seeds (the addresses in the URL) that have not yet responded as a member, and so can
+    /// still add a scope.
     private final Set<Endpoint> unseen;
 
     private final Set<String> scopes = new HashSet<>();
     private final Set<String> clusterNames = new HashSet<>();
 
-    /// The identifiers that major upgrades connect with the current one.
+    /// The system identifiers that the cluster has had before and after its major upgrades.
     private final Set<String> related = new HashSet<>();
 
     private @Nullable String systemId;
@@ -42,6 +44,7 @@ final class Identity {
     private boolean watched;
     private boolean settled;
 
+    /// Starts without any known member.
     /// @param configured a system identifier or [#ANY]; null to learn it
     Identity(Set<Endpoint> seeds, @Nullable String configured) {
         this.seeds = seeds;
@@ -51,25 +54,26 @@ final class Identity {
         settled = configured != null;
     }
 
-    /// Null while it is unknown, or if any is accepted.
+    /// Returns the cluster's system identifier; null while it is unknown, or if any is accepted.
     @Nullable String systemId() {
         return systemId;
     }
 
-    /// Whether reports can be judged yet.
+    /// Whether it has been decided which cluster is meant, so that members' reports can be checked.
     boolean isSettled() {
         return settled;
     }
 
-    /// Why the seeds do not tell which cluster is meant; null if they do not disagree.
+    /// Returns an error message if the seeds belong to different clusters; otherwise null.
     @Nullable String dispute() {
         return settled ? null : dispute;
     }
 
-    /// Takes the identifier that a majority of the seeds has, or else the only one that any has.
-    /// The fastest response must not decide.
+    /// Adopts the system identifier that a majority of the seeds reports, or the only one that is
+    /// reported once the wait for responses is over. The fastest response alone must not decide,
+    /// because it may come from another cluster.
     ///
-    /// @param patient whether more answers are worth waiting for
+    /// @param patient whether to keep waiting for more responses
     void settle(Map<Endpoint, Answer> answers, boolean patient) {
         if (settled || (watched && patient)) {
             return;
@@ -89,7 +93,7 @@ final class Identity {
                 systemId = id;
             }
         });
-        // Members without data yet can still lead to the others.
+        // Members that have no data yet can still list the other members.
         settled =
                 systemId != null
                         || (complete
@@ -103,7 +107,8 @@ final class Identity {
                                 + "; correct it or set systemIdentifier";
     }
 
-    /// A member that an upgrade has left behind counts for the upgraded cluster.
+    /// Returns the system identifier after a major upgrade, so that a member that still has the old
+    /// data votes for the upgraded cluster.
     private static String successor(String id, Collection<Answer> answers) {
         for (Answer answer : answers) {
             if (answer instanceof Report report && report.data().upgrade().contains(id)) {
@@ -113,7 +118,7 @@ final class Identity {
         return id;
     }
 
-    /// Takes what the DCS says, which needs no proof.
+    /// Adopts the scope and the system identifier from the DCS, which are trusted without a check.
     void watched(String scope, @Nullable String id, long now) {
         watched = true;
         unseen.clear();
@@ -125,9 +130,9 @@ final class Identity {
         }
     }
 
-    /// Learns from the report of a member.
+    /// Checks that a member belongs to the cluster, and records its scope and system identifier.
     ///
-    /// @return why it is not believed; null if it is
+    /// @return why the report is rejected; null if it is accepted
     @Nullable String admit(Endpoint endpoint, Report report, long now) {
         if (!scopes.contains(report.scope()) && !unseen.contains(endpoint)) {
             return "it belongs to cluster "
@@ -148,9 +153,9 @@ final class Identity {
         return null;
     }
 
-    /// Whether an upgrade or a rollback has replaced the cluster's data with that of this member.
-    /// Only the leader can bring back an earlier identifier: the view of the others can be
-    /// outdated.
+    /// Whether a major upgrade or its rollback has replaced the cluster's data with that of this
+    /// member. Only the leader can bring back an earlier identifier, because the other members'
+    /// reports can be outdated.
     private boolean continues(Report report) {
         return report.data().upgrade().stream()
                         .anyMatch(id -> id.equals(systemId) || related.contains(id))
@@ -171,9 +176,10 @@ final class Identity {
         systemId = id;
     }
 
-    /// Learns from a login.
+    /// Checks that the server of a new connection belongs to the cluster, and records its name and
+    /// system identifier.
     ///
-    /// @param vouched whether the server's member has just been believed
+    /// @param vouched whether a recent report of the server's member has been accepted
     /// @return why the application must not get the connection; null if it may
     @Nullable String admit(ServerFacts server, boolean vouched) {
         String id = server.systemId();

@@ -42,7 +42,8 @@ final class JdbcProxy implements InvocationHandler {
     private static final Set<String> CONNECTION_LOST =
             Set.of("08000", "08003", CONNECTION_FAILURE, "57P01", "57P02");
 
-    /// Errs on the safe side: a false match only reports a known outcome as unknown.
+    /// Matches SQL that may commit. A false match is safe: it only reports a known outcome as
+    /// unknown.
     private static final Pattern COMMITS =
             Pattern.compile("(?im)\\bcommit\\b|\\bprepare\\s+transaction\\b|(^|;|\\*/)\\s*end\\b");
 
@@ -107,6 +108,7 @@ final class JdbcProxy implements InvocationHandler {
                         : proxy;
     }
 
+    /// Wraps the connection of a session.
     /// @param retired whether pools should replace the connection although it works
     static Connection of(Session session, BooleanSupplier retired) {
         return (Connection) new JdbcProxy(session, retired, session.connection(), null, "").wrapper;
@@ -191,9 +193,9 @@ final class JdbcProxy implements InvocationHandler {
             return result;
         }
 
-        // A batch or a procedure can fail after a commit. A function can hide the warning, so a
-        // cancel request that has caused no error is suspect too. A query may just have been
-        // faster.
+        // Check for the warning even after a failure, because a batch or a procedure can fail after
+        // a commit. A function can hide the warning, so a cancel request that has caused no error
+        // is suspect too. A SELECT is exempt, because it may simply have finished first.
         SQLWarning warning = CancelledWaits.latestWarning(warned);
         boolean suspect =
                 (warning != null && warning != earlier)
@@ -214,7 +216,8 @@ final class JdbcProxy implements InvocationHandler {
         return result;
     }
 
-    /// `CopyManager` is a class, whose other methods of the same names call these.
+    /// Returns a `CopyManager` that wraps its operations. It is a class and cannot be proxied. Its
+    /// other `copyIn` and `copyOut` methods call the two that are overridden here.
     private CopyManager copyManager() throws SQLException {
         return new CopyManager(session.connection().unwrap(BaseConnection.class)) {
             @Override
@@ -250,7 +253,7 @@ final class JdbcProxy implements InvocationHandler {
         return e.getCause() == null ? e : e.getCause();
     }
 
-    /// What the application gets for a failure of pgjdbc.
+    /// Returns the exception that the application gets for an error of pgjdbc.
     SQLException reported(SQLException failure, boolean mayHaveCommitted) {
         if (!isLoss(failure)) {
             return failure;
@@ -277,12 +280,14 @@ final class JdbcProxy implements InvocationHandler {
         }
     }
 
-    /// Whether a write commits although auto-commit is off. All writes of a connection do.
+    /// Whether a call may commit although auto-commit is off. This is true for the calls on the
+    /// connection itself, `commit` and `setAutoCommit`, and for SQL that commits.
     private boolean isCommit(String text) {
         return parent == null || COMMITS.matcher(text).find();
     }
 
-    /// `setClientInfo` can throw only its own type of exception.
+    /// Whether the error means that the connection is lost. An error of `setClientInfo` is
+    /// excluded, because that method can throw only `SQLClientInfoException`.
     private static boolean isLoss(SQLException e) {
         return CONNECTION_LOST.contains(String.valueOf(e.getSQLState()))
                 && !(e instanceof SQLClientInfoException);

@@ -2,7 +2,7 @@ package io.tamada.jdbc.internal;
 
 import org.jspecify.annotations.Nullable;
 
-/// Where a session has logged in.
+/// The server that a session has logged in to.
 ///
-/// @param started the server's start time, as its member reported it then; null if unknown
+/// @param started the server's start time, as its member reported it at the login; null if unknown
 record Login(Candidate server, ServerFacts facts, @Nullable String started) {}

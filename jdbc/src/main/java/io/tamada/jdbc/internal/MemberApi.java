@@ -36,6 +36,7 @@ final class MemberApi {
 
     private record Response(boolean ok, Json body) {}
 
+    /// Requests the member's status.
     /// @param lagLimits the limits to check if the member is a standby
     /// @param urgent whether a primary is being waited for
     Report status(Set<Long> lagLimits, boolean urgent) throws IOException {
@@ -67,8 +68,9 @@ final class MemberApi {
                 askedAt);
     }
 
-    /// A Tamada member reports its promotion only in its next HA cycle. Patroni asks its server for
-    /// each response, and so needs no second request.
+    /// Whether this standby holds the leader key and is being promoted. A Tamada member reports its
+    /// promotion only in its next HA cycle. Patroni queries its server for each response, and so
+    /// needs no second request.
     private boolean isSuccessor(Json status) throws IOException {
         return status.at("tamada").at("version").text() != null
                 && !status.at("cluster_unlocked").isTrue()
@@ -122,7 +124,8 @@ final class MemberApi {
         return members;
     }
 
-    /// A list that was read over TLS never leads to a request without it.
+    /// Returns a member's REST API address. If the member list was read over TLS, the address uses
+    /// TLS too.
     private @Nullable Endpoint api(Json member) {
         Endpoint api = Endpoint.parse(member.at("api_url").text());
         return api != null && endpoint.https() ? new Endpoint(api.address(), true) : api;
@@ -138,7 +141,8 @@ final class MemberApi {
         return Address.parse(port == null ? bracketed : bracketed + ":" + port, 5432);
     }
 
-    /// `URI` would reject the host names with underscores that container networks have.
+    /// Sends a GET request. It uses `URL`, because `URI` rejects host names with underscores, which
+    /// are common in container networks.
     private Response get(String path) throws IOException {
         long begun = System.nanoTime();
         HttpURLConnection http =

@@ -1,4 +1,5 @@
 package io.tamada.jdbc.internal;
 
-/// Names a member. The members of a standby cluster can have the names of those that they follow.
+/// Identifies a member. The scope is needed because the members of a standby cluster can have the
+/// same names as those of the primary cluster.
 record MemberId(String scope, String name) {}

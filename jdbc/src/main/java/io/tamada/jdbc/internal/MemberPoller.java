@@ -15,8 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/// Polls one REST API for all pools in the JVM, whatever members their URLs name. Each has its own
-/// thread, so a member that does not respond delays no other.
+/// Polls one REST API for all pools in the JVM, whatever members their URLs name. Each poller has
+/// its own thread, so an unreachable member does not delay the others.
 final class MemberPoller {
 
     private static final Logger LOG = Logger.getLogger(MemberPoller.class.getName());
@@ -26,7 +26,7 @@ final class MemberPoller {
 
     private static final long STATUS = Duration.ofSeconds(1).toNanos();
 
-    // Patroni reads the DCS for every request for the members, so these are rare.
+    // The member list is requested rarely, because Patroni reads the DCS for each such request.
     private static final long MEMBERS_URGENT = Duration.ofSeconds(2).toNanos();
     private static final long MEMBERS_FROM_LEADER = Duration.ofSeconds(10).toNanos();
     private static final long MEMBERS_FROM_OTHERS = Duration.ofSeconds(60).toNanos();
@@ -38,12 +38,13 @@ final class MemberPoller {
     /// What a subscriber needs now.
     record Demand(boolean urgent, Set<Long> lagLimits) {}
 
-    /// Is called on the poller's threads, which hold no lock.
+    /// Receives the results of a poller. It is called on the poller's threads, which hold no lock.
     interface Subscriber {
         Demand demand();
 
         void answered(Endpoint endpoint, Answer answer);
 
+        /// Receives the member list.
         /// @param members empty if the member could not list them
         void listed(Endpoint endpoint, List<Member> members);
     }
@@ -97,7 +98,8 @@ final class MemberPoller {
             } catch (RuntimeException e) {
                 LOG.log(Level.WARNING, "Could not poll " + key.endpoint(), e);
             }
-            // Only the last subscriber ends this thread; an interrupt must not make it spin.
+            // Clear an interrupt, so that the loop does not spin. The thread ends only when the
+            // last subscriber has left.
             Thread.interrupted();
             LockSupport.parkNanos(URGENT);
         }
@@ -141,8 +143,8 @@ final class MemberPoller {
         }
     }
 
-    /// Runs beside the status requests: it can wait for the DCS, and must not delay the news of a
-    /// promotion.
+    /// Requests the member list. It runs on a separate thread, because the request can wait for the
+    /// DCS and must not delay the detection of a promotion.
     private void list(Set<Subscriber> audience) {
         List<Member> members = List.of();
         try {

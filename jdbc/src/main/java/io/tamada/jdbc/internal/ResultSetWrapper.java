@@ -20,7 +20,7 @@ abstract class ResultSetWrapper implements ResultSet {
         this.handler = handler;
     }
 
-    /// What the application gets for a failure of a direct call.
+    /// Returns the exception that the application gets for an error in a direct call.
     final SQLException reported(SQLException failure) {
         return handler.reported(failure, false);
     }

@@ -24,8 +24,9 @@ record ServerFacts(
     private static final String UNKNOWN = "NULL";
     private static final String SYSTEM_ID = "(pg_catalog.pg_control_system()).system_identifier";
 
-    /// Takes one round trip. PostgreSQL refuses a whole query for one function that the user may
-    /// not call, even in a branch that is not taken, so it is then repeated with fewer of them.
+    /// Reads the values in one round trip. PostgreSQL refuses a whole query if the user may not
+    /// call one of its functions, even in a branch that is not taken. The query is then repeated
+    /// without that function.
     static ServerFacts read(Connection connection) throws SQLException {
         String walFile =
                 "CASE WHEN NOT pg_catalog.pg_is_in_recovery() THEN "

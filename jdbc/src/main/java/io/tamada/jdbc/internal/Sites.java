@@ -3,9 +3,9 @@ package io.tamada.jdbc.internal;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Decides between scopes that share a system identifier: a primary cluster, its standby clusters
-/// and mere copies. Each has its own leader key and counts its own timelines, so neither tells
-/// which one is right. Not thread-safe.
+/// Tracks the scopes that share a system identifier: a primary cluster, its standby clusters, and
+/// unrelated copies. Each has its own leader key and its own timelines, so neither can show which
+/// scope the application should use. Not thread-safe.
 final class Sites {
 
     /// The scopes that have had a standby leader since they last had the primary.
@@ -21,7 +21,7 @@ final class Sites {
         following.remove(scope);
     }
 
-    /// Records that the application has got a connection while the primary's scope was known.
+    /// Records that the application has received a connection while the primary's scope was known.
     void choose() {
         chosen = true;
     }

@@ -25,7 +25,8 @@ public final class SpringDriverName
     /// Called by Spring Boot.
     public SpringDriverName() {}
 
-    /// Waits for the properties that other initializers and configuration classes add.
+    /// Adds the properties later, after other initializers and configuration classes have added
+    /// theirs.
     @Override
     public void initialize(ConfigurableApplicationContext context) {
         context.addBeanFactoryPostProcessor(beans -> install(context.getEnvironment()));
@@ -47,7 +48,8 @@ public final class SpringDriverName
                     .getPropertySources()
                     .addFirst(
                             new MapPropertySource("tamada", drivers) {
-                                // A test can still replace the URL.
+                                // The URL is checked on each lookup, because a test can still
+                                // replace it.
                                 @Override
                                 public @Nullable Object getProperty(String property) {
                                     return drivers.containsKey(property)

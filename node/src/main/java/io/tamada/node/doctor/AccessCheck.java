@@ -91,6 +91,7 @@ final class AccessCheck implements Check {
         return found;
     }
 
+    /// The `pg_hba.conf` entries to check, and where they come from.
     /// @param admitsAgent whether the bootstrap adds the entry that the agent needs
     private record Source(String name, List<String> lines, boolean admitsAgent) {}
 
@@ -129,14 +130,15 @@ final class AccessCheck implements Check {
         return new Source("bootstrap.pg_hba", lines, true);
     }
 
-    /// Returns the other members' hosts, else this member's address, because all members usually
-    /// have the same entries.
+    /// Returns the hosts of the other members. If none is known, returns this member's host
+    /// instead, because all members usually have the same entries.
     private static Set<String> hosts(DiagnosticContext context) {
         Set<String> hosts = new LinkedHashSet<>(context.otherHosts());
         String own = context.text("postgresql", "connect_address");
         if (hosts.isEmpty() && own != null) {
             HostPort.parse(own, 5432).ifPresent(parsed -> hosts.addAll(parsed.hosts()));
-            // No other member connects from the loopback address that this name has here.
+            // Skip a name that resolves to a loopback address only on this host: no other member
+            // connects from there.
             hosts.removeIf(host -> HostNames.hiddenLoopback(host).isPresent());
         }
         return hosts;

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Reports the certificates of the REST API, of the requests to other members and of the DCS, and
-/// their CAs, before they expire.
+/// Warns before certificates expire. It checks those of the REST API, of the requests to other
+/// members and of the DCS, and their CAs.
 final class CertificateCheck implements Check {
 
     /// The last usable content of each file, which is what the agent's connections use.
@@ -58,6 +58,8 @@ final class CertificateCheck implements Check {
         return all;
     }
 
+    /// Reads the certificates in a file, or returns the previous ones if the file is unusable or
+    /// does not match its key.
     /// @param key null for a file of CAs
     private List<X509Certificate> certificates(
             Path file, @Nullable Path key, @Nullable String password) {
@@ -72,7 +74,8 @@ final class CertificateCheck implements Check {
                 loaded.put(file, found);
             }
         } catch (IOException _) {
-            // Whatever uses the file reports that, and keeps its previous content too.
+            // The component that uses the file reports the error, and also keeps the previous
+            // certificates.
         }
         return loaded.getOrDefault(file, List.of());
     }

@@ -18,9 +18,11 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Checks that each certificate has the purposes and the name that its setting needs.
+/// Checks that each certificate has the extended key usage and the host name that its setting
+/// needs.
 ///
-/// Whether the other side verifies them is rarely known here, so none of this prevents a start.
+/// These findings never prevent a start, because the agent rarely knows whether the other side
+/// verifies them.
 final class CertificateUseCheck implements Check {
 
     private static final List<String> ROLES = List.of("superuser", "replication", "rewind");
@@ -58,7 +60,8 @@ final class CertificateUseCheck implements Check {
         return review.found();
     }
 
-    /// The DCS sections use one of two setting names. The embedded DCS always verifies both sides.
+    /// Checks the certificate for the DCS, which is set by `cert` or `certfile`, depending on the
+    /// DCS. The embedded DCS always verifies both the client and the server.
     private static void store(LocalConfiguration local, Review review) {
         String section = local.storeSection();
         review.purpose(
@@ -122,7 +125,9 @@ final class CertificateUseCheck implements Check {
             }
         }
 
-        /// @param address the setting with the host that clients connect to
+        /// Checks that a certificate includes the host name that clients connect to.
+        ///
+        /// @param address the name of the setting that contains that host
         void name(
                 String setting,
                 String address,
@@ -150,7 +155,7 @@ final class CertificateUseCheck implements Check {
             return DiagnosticContext.text(settings, setting.split("\\.", -1));
         }
 
-        /// Whatever loads an unusable file reports it.
+        /// Returns empty if the file is unusable. The component that loads the file reports that.
         private Optional<CertificateScope> read(String setting) {
             String file = text(setting);
             if (file == null || file.isBlank()) {

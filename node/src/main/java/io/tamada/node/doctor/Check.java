@@ -7,13 +7,13 @@ import java.util.List;
 /// in [Doctor].
 interface Check {
 
-    /// When the agent runs a check. The doctor runs them all.
+    /// When the agent runs a check. `tamada doctor` runs all checks.
     enum Due {
         NEVER,
-        /// At a start and a reload, and in the validation. It must need neither the DCS nor a
-        /// server.
+        /// At startup, on a reload, and for `--validate-config`. Such a check must not need the DCS
+        /// or a server.
         ON_LOAD,
-        /// While it runs. The findings are its alarms.
+        /// At intervals while the agent runs. The findings become alarms of the member.
         PERIODICALLY
     }
 

@@ -36,7 +36,8 @@ final class DataDirectoryCheck implements Check {
         List<Finding> found = new ArrayList<>();
         Path data = context.dataDir();
         if (unusable(data).isPresent()) {
-            // It is among the findings, and explains whatever else would fail.
+            // The preflight checks have reported this, and all other checks would fail for the same
+            // reason.
             return found;
         }
         if (context.hasData()) {

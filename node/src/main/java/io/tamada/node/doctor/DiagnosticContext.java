@@ -66,8 +66,8 @@ public record DiagnosticContext(
         return new LiveSettings(local).section(cluster());
     }
 
-    /// Returns the settings as the agent reads them; null if they are invalid, which has been
-    /// reported.
+    /// Returns the settings as the agent reads them; null if they are invalid, which validation
+    /// reports.
     @Nullable ServerSettings settings() {
         try {
             return ServerSettings.of(
@@ -97,7 +97,8 @@ public record DiagnosticContext(
         return String.join(".", path) + " (" + local.placeOf(path) + ")";
     }
 
-    /// Begins the message with the setting that a finding is about, and its place.
+    /// Prefixes the message of a finding with the name of its setting and the location where that
+    /// is set.
     Finding located(Finding found) {
         return found.subject().isEmpty()
                 ? found
@@ -110,7 +111,7 @@ public record DiagnosticContext(
                         found.remedy());
     }
 
-    /// Returns null if the section is invalid, which has been reported.
+    /// Returns the `bootstrap` section; null if it is invalid, which validation reports.
     @Nullable BootstrapSettings bootstrap() {
         try {
             return BootstrapSettings.of(
@@ -176,7 +177,7 @@ public record DiagnosticContext(
         return local.storeListenSetting().isPresent();
     }
 
-    /// Returns a setting of the `postgresql` section.
+    /// Whether a Boolean setting of the effective `postgresql` section is on.
     boolean isOn(Key.Flag key) {
         return Values.bool(postgresql().at(key.leaf())).orElse(key.defaultValue());
     }

@@ -68,8 +68,8 @@ public final class Doctor {
                 .toList();
     }
 
-    /// Returns warnings about what would keep other hosts from connecting. They need neither the
-    /// DCS nor a server, and prevent no start or reload.
+    /// Returns warnings about settings that would prevent other hosts from connecting. These checks
+    /// need neither the DCS nor a server, and never prevent a start or a reload.
     public static List<Diagnostic> notices(LocalConfiguration local) {
         try {
             return run(checks(Check.Due.ON_LOAD), DiagnosticContext.of(local, new SystemTime()))

@@ -27,7 +27,8 @@ public final class FencingCheck implements Check {
 
     FencingCheck() {}
 
-    /// Tries the lease guard, and returns the refusal that the agent would start with.
+    /// Tests the lease guard, and returns the finding that would prevent the agent from starting,
+    /// if any.
     public static Optional<Diagnostic> beforeStart(LocalConfiguration local, Machine machine) {
         return refusal(local, guardFailure(local, machine));
     }
@@ -69,7 +70,8 @@ public final class FencingCheck implements Check {
                 && !(OwnUser.isRoot() && isOnlyForRoot(watchdog.device()));
     }
 
-    /// The agent never runs as root, but these checks may.
+    /// Whether only root can write to the device. The agent never runs as root, but these checks
+    /// may.
     private static boolean isOnlyForRoot(Path device) {
         try {
             Set<PosixFilePermission> mode = Files.getPosixFilePermissions(device);
@@ -115,7 +117,7 @@ public final class FencingCheck implements Check {
         };
     }
 
-    /// Returns null if the watchdog is off, or if its section is invalid, which has been reported.
+    /// Returns null if the watchdog is off, or if its section is invalid, which validation reports.
     private static @Nullable WatchdogSettings watchdog(LocalConfiguration local) {
         try {
             WatchdogSettings settings = WatchdogSettings.of(local.document().section("watchdog"));

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Finds ports that other hosts cannot reach, because this host resolves the name that they are
-/// bound to as a loopback address.
+/// Finds ports that other hosts cannot reach, because the listen address is a name that this host
+/// resolves to a loopback address.
 final class LoopbackCheck implements Check {
 
     /// A port that the other members connect to.
     ///
-    /// @param listen the key of the address that is bound
-    /// @param published the key of the address that the others use
-    /// @param remedy the key to set
+    /// @param listen the setting with the address that is bound
+    /// @param published the setting with the address that the other members use
+    /// @param remedy the setting that the user must change
     private record Port(
             String section, String listen, String published, String remedy, String server) {}
 

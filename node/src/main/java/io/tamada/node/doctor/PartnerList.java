@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Compares `partner_addrs` with the voters that the embedded DCS has now. A running agent learns
-/// of the others by itself, so nothing else shows that the list is out of date.
+/// Compares `partner_addrs` with the current voters of the embedded DCS. A running agent discovers
+/// the voters by itself, so an outdated list would otherwise go unnoticed.
 final class PartnerList {
 
     private PartnerList() {}
 
+    /// Returns a warning if the partners and the voters differ.
     /// @param section the name of the DCS section
     /// @param own this member's address; null if it is not a voter
     /// @param voters empty if they are unknown

@@ -27,8 +27,8 @@ public final class PeriodicChecks {
         job = new Background(time).job(JobKind.HOST_CHECKS);
     }
 
-    /// Returns the result of the last run. Begins the next one if it is due, as it is after a
-    /// reload.
+    /// Returns the findings of the last run, and starts the next run if it is due. A reload makes
+    /// it due at once.
     public synchronized List<Finding> findings(LocalConfiguration local) {
         if (!local.equals(checked)) {
             checked = local;

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Checks the PostgreSQL executables and the commands in the configuration.
 final class ProgramsCheck implements Check {
 
-    /// The other executables are needed only to create or repair a data directory.
+    /// The executables without which the agent does not start. The others are needed only to create
+    /// or repair a data directory.
     private static final List<String> ESSENTIAL = List.of("postgres", "pg_ctl", "pg_controldata");
 
     @Override

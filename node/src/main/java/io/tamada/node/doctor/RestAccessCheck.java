@@ -17,7 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Says which requests to the REST API would be refused, by this member or by their sender.
+/// Finds settings with which requests to the REST API fail: this member refuses commands from other
+/// hosts, or the other members do not trust its certificate.
 final class RestAccessCheck implements Check {
 
     @Override
@@ -55,21 +56,23 @@ final class RestAccessCheck implements Check {
                 : Optional.empty();
     }
 
-    /// The other members are expected to trust the same CAs as this one.
+    /// Checks this member's certificate against its own trusted CAs, assuming that the other
+    /// members trust the same CAs.
     private static Optional<Finding> untrusted(RestSettings settings, PeerSettings peers) {
         RestSettings.Tls tls = settings.tls();
         if (tls == null || peers.verification() == PeerSettings.Verification.NONE) {
             return Optional.empty();
         }
         try {
-            // An expiry has its own alarm. TLS 1.3 has no name for its key exchange.
+            // Dates are ignored, because expiry has its own alarm. `UNKNOWN` is the key exchange
+            // name that applies to TLS 1.3.
             TlsManagers.ignoringDates(peers.cafile())
                     .checkServerTrusted(
                             PemFiles.certificates(tls.certfile()).toArray(X509Certificate[]::new),
                             "UNKNOWN");
             return Optional.empty();
         } catch (IOException _) {
-            // Whatever loads an unusable file reports it.
+            // The component that loads the file reports the error.
             return Optional.empty();
         } catch (CertificateException _) {
             return Optional.of(

@@ -22,7 +22,8 @@ final class SecretsCheck implements Check {
         return found;
     }
 
-    /// Needs no valid configuration.
+    /// Finds world-readable files that contain a password. It also works with an invalid
+    /// configuration.
     static List<Finding> readableFiles(LocalConfiguration local) {
         List<Finding> found = new ArrayList<>();
         for (String role : List.of("superuser", "replication", "rewind")) {

@@ -20,7 +20,8 @@ import java.util.List;
 /// privileges, and runs the agent's [ServerChecks] once.
 final class ServerCheck implements Check {
 
-    /// Longer than the login itself may take.
+    /// The timeout of the first query, which includes the login. It is longer than the timeout of
+    /// the login itself.
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(40);
 
     @Override
@@ -35,7 +36,7 @@ final class ServerCheck implements Check {
         private final LoginRehearsal logins;
         private final List<Finding> found = new ArrayList<>();
 
-        /// A second refusal would only bring the account closer to being locked.
+        /// A refused password is not tried again, because repeated failures can lock the account.
         private boolean replicationPasswordRefused;
 
         Visit(DiagnosticContext context, ServerSettings settings) {
@@ -135,7 +136,8 @@ final class ServerCheck implements Check {
                         given == null
                                 ? logins.localTcpAddress()
                                 : ServerAddress.parse("postgresql.connect_address", given);
-                // A login through the loopback address of the name is not what a standby makes.
+                // Skip the test if the name resolves to a loopback address only on this host,
+                // because a standby would connect from another address.
                 if (HostNames.hiddenLoopback(published.host()).isEmpty()
                         || HostNames.isSingleHost(published.host(), context.otherHosts())) {
                     replicate(published, "PostgreSQL at " + published.urlForm());

@@ -15,9 +15,9 @@ import java.util.List;
 /// The result of reading the DCS.
 ///
 /// @param result the last response
-/// @param latency the slower of the two reads after the first, which also connects; zero without a
-///   response
-/// @param causes why a read has failed, if the backend can tell
+/// @param latency the duration of the slower of two timed reads, which follow a first read that
+///     connects; zero without a response
+/// @param causes why a read has failed, if the backend knows
 /// @param voters the addresses of an embedded DCS's voters; empty if they are unknown
 record StoreProbe(ReadResult result, Duration latency, List<Finding> causes, List<String> voters) {
 

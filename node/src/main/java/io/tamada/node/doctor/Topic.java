@@ -4,7 +4,7 @@ import io.tamada.ha.model.Alarm.Severity;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
 
-/// What a finding about the host belongs to. `tamada doctor` shows it as the name of the check.
+/// The topic of a finding about the host. `tamada doctor` shows it as the name of the check.
 enum Topic {
     ADDRESSES("addresses"),
     ARCHIVE("archive"),
@@ -34,7 +34,7 @@ enum Topic {
         this.id = id;
     }
 
-    /// The member will not start, or will not work correctly.
+    /// Returns a critical finding: the member will not start, or will not work correctly.
     Finding problem(String what, String why, String remedy) {
         return finding(Severity.CRITICAL, "", what, why, remedy);
     }
@@ -43,7 +43,10 @@ enum Topic {
         return finding(Severity.WARNING, "", what, why, remedy);
     }
 
-    /// @param setting the dotted name of the setting, whose place the report adds; empty for none
+    /// Returns a finding of this topic.
+    ///
+    /// @param setting the dotted name of the setting, to which the report adds its location; empty
+    ///     for none
     Finding finding(Severity severity, String setting, String what, String why, String remedy) {
         return new Finding(new AlarmCode(id, severity, id), severity, setting, what, why, remedy);
     }

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Finds a change of a password or of TLS that was left half done.
+/// Finds a password rotation or a switch to TLS that has not been finished.
 public final class TransitionCheck implements Check {
     TransitionCheck() {}
 
-    /// Returns the names of the settings that let a member accept both the old and the new.
+    /// Returns the names of the settings that make a member accept two passwords, or connections
+    /// both with and without TLS.
     public static List<String> settings(LocalConfiguration local) {
         return Stream.concat(
                         Stream.of("restapi.authentication", local.storeSection())

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Repeats the verdict of this member's running agent, so that the host is never called free of
-/// problems in a cluster that is not healthy.
+/// Reports the cluster's health verdict from this member's running agent, so that `tamada doctor`
+/// never says "no problems found" in an unhealthy cluster.
 final class VerdictCheck implements Check {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

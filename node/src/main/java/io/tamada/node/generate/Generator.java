@@ -64,7 +64,7 @@ public record Generator(
     ///
     /// @param dsn null to use only the libpq variables
     /// @param password called only if the server requires a password and none was given
-    /// @param warnings is told what could not be copied as it is
+    /// @param warnings receives a message for each setting that could not be copied unchanged
     /// @throws IllegalArgumentException if the DSN is invalid
     /// @throws SQLException if the server cannot be queried; the message contains no password
     public ConfigDocument of(

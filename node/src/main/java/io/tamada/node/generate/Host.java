@@ -43,8 +43,9 @@ public record Host(String name, String address) {
         return new Host(name, Objects.requireNonNullElse(host.group(2), host.group(3)));
     }
 
-    /// @throws IllegalArgumentException if a member of that name would have the same replication
-    ///   slot as this one
+    /// Checks that this member and another one get different replication slots.
+    ///
+    /// @throws IllegalArgumentException if both names map to the same slot name
     public void requireOtherSlotThan(String member) {
         String slot = SlotNames.of(MemberName.of(name));
         if (slot.equals(SlotNames.of(MemberName.of(member)))) {
@@ -66,7 +67,7 @@ public record Host(String name, String address) {
                 + text.substring(MemberFiles.hostOf(text).length());
     }
 
-    /// Returns its first address, and a loopback address only if it has no other.
+    /// Returns the first address of this host, and a loopback address only if it has no other.
     InetAddress resolved() {
         return lookUp().orElseThrow(() ->
                 new IllegalArgumentException(
@@ -88,8 +89,9 @@ public record Host(String name, String address) {
         }
     }
 
-    /// Returns the address from which its connections reach the others. A name that has only a
-    /// loopback address here is that of this host, whose routes tell.
+    /// Returns the address from which this host connects to the other hosts. A name that resolves
+    /// only to a loopback address is the name of the local host, so the local routing table gives
+    /// the address.
     InetAddress seenBy(List<Host> cluster) {
         InetAddress own = resolved();
         if (!isNamed() || !own.isLoopbackAddress()) {
@@ -103,12 +105,12 @@ public record Host(String name, String address) {
                 .orElse(own);
     }
 
-    /// Whether only a loopback address is known of this name.
+    /// Whether this host is given by a name for which only a loopback address is known.
     public boolean hasUnknownNetwork(List<Host> cluster) {
         return isNamed() && seenBy(cluster).isLoopbackAddress();
     }
 
-    /// Returns its /24 or /64 network.
+    /// Returns the /24 or /64 network of this host.
     String network(List<Host> cluster) {
         String ip = seenBy(cluster).getHostAddress();
         return ip.contains(":")

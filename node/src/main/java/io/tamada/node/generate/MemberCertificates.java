@@ -54,7 +54,8 @@ public record MemberCertificates(TimeSource time) {
     /// Returns a new CA, and a certificate and a key for each host.
     public Map<String, String> founding(List<Host> hosts) throws InterruptedException {
         try (OpenSsl openssl = new OpenSsl(time.wall())) {
-            // Two CAs are trusted together while one replaces the other, so their names differ.
+            // The name has a random part, because two CAs are trusted at once while one replaces
+            // the other.
             OpenSsl.Pair authority =
                     openssl.issue(CA, "Tamada CA " + OpenSsl.randomHex(4), AUTHORITY, null);
             Map<String, String> files = signed(openssl, authority, hosts);
@@ -67,7 +68,7 @@ public record MemberCertificates(TimeSource time) {
 
     /// Returns a certificate and a key for each host, signed by the CA in a directory.
     ///
-    /// @param trusted the CA files of the cluster, as far as they are at hand
+    /// @param trusted those CA files of the cluster that are available on this host
     public Map<String, String> joining(Path directory, List<Path> trusted, List<Host> hosts)
             throws InterruptedException {
         OpenSsl.Pair authority =
@@ -113,8 +114,8 @@ public record MemberCertificates(TimeSource time) {
         }
     }
 
-    /// Returns a warning if the CA in a directory expires within a year. Its certificates are not
-    /// accepted after that, whatever their own dates are.
+    /// Returns a warning if the CA in a directory expires within a year. The certificates that it
+    /// has signed are rejected after that, even if they have not expired themselves.
     public Optional<String> expiryWarning(Path directory) throws IOException {
         Path file = OpenSsl.Pair.in(directory, CA).certificate();
         Instant end = certificate(file).getNotAfter().toInstant();
@@ -125,6 +126,7 @@ public record MemberCertificates(TimeSource time) {
                                 .formatted(file, end));
     }
 
+    /// Returns the CA's certificate and key in a directory, and fails if either is unreadable.
     /// @param alternative what a user without the CA's key can do
     private static OpenSsl.Pair authorityIn(Path directory, String alternative) {
         OpenSsl.Pair authority = OpenSsl.Pair.in(directory.toAbsolutePath(), CA);
@@ -142,7 +144,8 @@ public record MemberCertificates(TimeSource time) {
         return (X509Certificate) PemFiles.certificates(file).getFirst();
     }
 
-    /// The members would not trust a certificate from the CA of another cluster.
+    /// Checks that this CA has signed the old certificate. The members would not trust a
+    /// certificate from the CA of another cluster.
     private static void requireSigned(Path file, X509Certificate member, X509Certificate issuer) {
         try {
             member.verify(issuer.getPublicKey());
@@ -212,7 +215,8 @@ public record MemberCertificates(TimeSource time) {
         return files;
     }
 
-    /// The agent and local health checks connect to `localhost`.
+    /// Returns the subject alternative names of a host. They include `localhost`, because the agent
+    /// and local health checks connect to it.
     private static String alternativeNames(Host host) {
         return Stream.of(host.address(), "localhost", "127.0.0.1", "::1")
                 .distinct()

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Derives the configurations of members from a sample, or from another member's.
 public final class MemberFiles {
-    /// The access rules of a new cluster. They are part of the dynamic configuration, so that one
-    /// edit changes them on all members.
+    /// The setting with the `pg_hba` entries of a new cluster. They are part of the dynamic
+    /// configuration, so that one edit changes them on all members.
     static final String RULES = "bootstrap.dcs.postgresql.pg_hba";
 
     private static final String LOCAL_RULES = "postgresql.pg_hba";
@@ -84,8 +84,8 @@ public final class MemberFiles {
         return !texts(member.at(LOCAL_RULES)).isEmpty();
     }
 
-    /// Returns the `pg_hba` entries that these hosts need, and that this member's file does not
-    /// show. If it shows none, the member's own network is taken to be admitted.
+    /// Returns the `pg_hba` entries that these hosts need and that are missing from a member's
+    /// file. If the file has no entries, the member's own network is assumed to be allowed.
     public static List<String> missingRules(ConfigDocument member, List<Host> hosts) {
         List<String> present = texts(member.at(hasOwnRules(member) ? LOCAL_RULES : RULES));
         Set<String> missing = new LinkedHashSet<>();
@@ -118,7 +118,7 @@ public final class MemberFiles {
         return List.copyOf(missing);
     }
 
-    /// Returns the hosts, and that of an existing member.
+    /// Returns the host of an existing member, followed by the given hosts.
     public static List<Host> withMember(ConfigDocument member, List<Host> hosts) {
         Host own =
                 new Host(
@@ -141,7 +141,9 @@ public final class MemberFiles {
         return HostPort.parse(String.valueOf(address), 1).filter(HostPort::isWildcard).isPresent();
     }
 
-    /// @param voters those that exist already
+    /// Returns a file for each host by member name.
+    ///
+    /// @param voters the addresses of the existing Raft voters
     private static Map<String, ConfigDocument> derived(
             ConfigDocument template, String dcs, List<String> voters, List<Host> hosts) {
         Map<String, ConfigDocument> files = new LinkedHashMap<>();
@@ -199,9 +201,10 @@ public final class MemberFiles {
         return file;
     }
 
-    /// Keeps wildcards and loopback addresses. A host that is given by name listens on all
-    /// addresses, because it may resolve its own name to a loopback address: the other hosts then
-    /// reach it at one address, and it reaches itself at another.
+    /// Returns the listen addresses for a host. Wildcards and loopback addresses are kept. A host
+    /// that is given by name listens on all addresses, because it may resolve its own name to a
+    /// loopback address: the other hosts then reach it at one address, and it reaches itself at
+    /// another.
     ///
     /// @param withIpv6 the wildcard of this setting that includes IPv6
     private static String listening(String addresses, Host host, String withIpv6) {

@@ -77,9 +77,9 @@ final class OpenSsl implements AutoCloseable {
         return HexFormat.of().formatHex(bytes);
     }
 
-    /// Makes an ECDSA P-256 key and its certificate.
+    /// Creates an ECDSA P-256 key and its certificate.
     ///
-    /// @param name of the files
+    /// @param name the name of both files, without the extension
     /// @param extensions lines of `x509v3_config`
     /// @param issuer null for a self-signed certificate
     Pair issue(String name, String commonName, String extensions, @Nullable Pair issuer)
@@ -105,7 +105,9 @@ final class OpenSsl implements AutoCloseable {
         return made;
     }
 
-    /// @param words separated by spaces
+    /// Runs `openssl`.
+    ///
+    /// @param words arguments separated by spaces
     /// @param more arguments that may contain spaces
     private void run(String words, List<?>... more) throws IOException, InterruptedException {
         List<String> arguments =

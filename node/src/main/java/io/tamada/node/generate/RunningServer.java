@@ -73,8 +73,8 @@ record RunningServer(
         }
     }
 
-    /// The driver, the role and the database override some parameters for this session. The
-    /// server's values of those come from its files.
+    /// Reads the server's parameters. For a parameter that the driver, the role or the database
+    /// overrides in this session, the value comes from `pg_file_settings`.
     private static Map<String, String> parameters(Statement statement) throws SQLException {
         List<String> always = new ArrayList<>(SHARED);
         always.addAll(DEDICATED);

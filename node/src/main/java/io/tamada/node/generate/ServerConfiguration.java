@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Maps the settings of a running server to the sections of a configuration.
 ///
 /// @param dsn the connection string that was used
-/// @param warnings is told what could not be copied as it is
+/// @param warnings receives a message for each setting that could not be copied unchanged
 record ServerConfiguration(
         RunningServer server, Dsn dsn, OwnAddress own, Consumer<String> warnings) {
 
@@ -58,7 +58,8 @@ record ServerConfiguration(
         Map<String, @Nullable Object> local = new TreeMap<>();
         server.parameters()
                 .forEach((name, value) -> {
-                    // Retaining no WAL is PostgreSQL's default, but not the cluster's.
+                    // Do not copy PostgreSQL's default of 0, so that the cluster's default for
+                    // retaining WAL applies.
                     boolean nothingKept = name.startsWith("wal_keep_") && value.equals("0");
                     if (!DEDICATED.contains(name) && !nothingKept) {
                         (LOCAL.contains(name) ? local : shared).put(name, value);
@@ -129,8 +130,9 @@ record ServerConfiguration(
                         UNFILLED));
     }
 
-    /// Returns all entries of a file, or none: the agent replaces the file by what the setting has,
-    /// and leaves it alone without the setting.
+    /// Returns all entries of a file, or none if any cannot be copied. A partial list would lose
+    /// entries, because the agent replaces the file with the setting. Without the setting, the
+    /// agent leaves the file unchanged.
     private List<String> entries(Path file, String kind) {
         String problem;
         try {

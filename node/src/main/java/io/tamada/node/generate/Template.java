@@ -60,7 +60,8 @@ final class Template {
                         1000));
     }
 
-    /// Returns a new password. It starts with a letter, so that no reader takes it for a number.
+    /// Returns a new password. It starts with a letter, so that no YAML parser reads it as a
+    /// number.
     static String password() {
         byte[] bytes = new byte[20];
         RANDOM.nextBytes(bytes);

@@ -18,6 +18,10 @@ public final class TlsSettings {
 
     /// Returns the sample with TLS for PostgreSQL, the REST API and the embedded DCS.
     ///
+    /// The REST API requires its password, but no client certificate, because a browser has none.
+    /// Logins to PostgreSQL verify the CA but not the host name: the CA signs only members, and
+    /// libpq before version 15 ignores IP addresses among the subject alternative names.
+    ///
     /// The REST API asks for its password and for no client certificate, which a browser lacks.
     /// Logins verify the CA and not the name: the CA signs only members, and libpq before version
     /// 15 ignores IP addresses among the alternative names.
@@ -45,7 +49,8 @@ public final class TlsSettings {
                 .with(MemberFiles.RULES, rules);
     }
 
-    /// A connection from the host itself crosses no network.
+    /// Changes `host` to `hostssl`, except in an entry for the loopback address, whose connections
+    /// cross no network.
     private static String requiringTls(String rule) {
         return rule.contains(" 127.0.0.1/32 ") ? rule : rule.replaceFirst("^host ", "hostssl ");
     }

@@ -25,7 +25,8 @@ public final class LiveSettings {
 
     private static final System.Logger LOG = System.getLogger(LiveSettings.class.getName());
 
-    /// As the user has written it.
+    /// The local configuration as the user has written it, without the `bin_dir` that a major
+    /// upgrade has chosen.
     private volatile LocalConfiguration given;
 
     private volatile LocalConfiguration local;
@@ -61,7 +62,8 @@ public final class LiveSettings {
         }
     }
 
-    /// Called when a major upgrade or its rollback may have replaced the data.
+    /// Selects `bin_dir` again. It is called when a major upgrade or its rollback may have replaced
+    /// the data directory.
     public synchronized void choosePrograms() {
         use(given);
     }
@@ -74,7 +76,7 @@ public final class LiveSettings {
                 own.document().section("postgresql"));
     }
 
-    /// Returns the agent's dynamic configuration, or this one before the agent exists.
+    /// Returns the agent's dynamic configuration, or `initial` before the agent exists.
     public ClusterSettings cluster(ClusterSettings initial) {
         HaAgent running = agent;
         return running == null ? initial : running.status().settings();
@@ -174,12 +176,13 @@ public final class LiveSettings {
         }
     }
 
-    /// Takes the member's address from this manager.
+    /// Makes this manager the source of the member's `conn_url`.
     public void addressBy(PostgresManager manager) {
         address = manager::connUrl;
     }
 
-    /// Returns what makes the member's address follow the running server.
+    /// Returns a listener that updates the member's `conn_url` when the address of the running
+    /// server changes.
     public ServerListener listener() {
         return new ServerListener() {
             @Override

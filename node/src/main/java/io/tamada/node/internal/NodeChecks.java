@@ -34,7 +34,8 @@ import java.util.function.UnaryOperator;
 /// and `tamada doctor`.
 public final class NodeChecks {
 
-    /// The last words of the settings that name a directory or a TLS file.
+    /// The last parts of the names of settings for a directory or a TLS file, which a deployment
+    /// may create after the validation.
     private static final Set<String> CREATED_LATER =
             Set.of("dir", "data_dir", "cacert", "cert", "key");
 
@@ -103,7 +104,9 @@ public final class NodeChecks {
                 : found;
     }
 
-    /// @param weighed gives a finding its severity
+    /// Returns the findings of the validation and the preflight checks.
+    ///
+    /// @param weighed adjusts the severity of each finding
     private static List<Diagnostic> findings(
             LocalConfiguration configuration,
             Map<String, String> environment,

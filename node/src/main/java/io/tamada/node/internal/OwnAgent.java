@@ -21,8 +21,9 @@ final class OwnAgent {
 
     private OwnAgent() {}
 
-    /// A wrong address, certificate or password keeps an agent from being asked, and that is when
-    /// `doctor` is needed. So an agent is recognized first by the lease file, which it keeps open.
+    /// Whether an agent runs for this member. The first test is whether a process has the lease
+    /// file open. The REST API comes second, because `tamada doctor` is often run when a wrong
+    /// address, certificate or password makes it unusable.
     static boolean isRunning(LocalConfiguration local, Path dataDir, TimeSource time)
             throws InterruptedException {
         return OsProcess.anyWrites(RuntimeFiles.lease(dataDir)) || responds(local, time);

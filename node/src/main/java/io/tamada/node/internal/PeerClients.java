@@ -18,7 +18,8 @@ public final class PeerClients {
                         PeerSettings.of(
                                 local.document().section("ctl"),
                                 local.document().section("restapi")));
-        // The password must not reach another cluster before the first read of the DCS.
+        // Name the cluster now, so that the password is not sent to a member of another cluster
+        // before the first read of the DCS.
         client.expectCluster(local.scope(), ClusterView.EMPTY);
         return client;
     }

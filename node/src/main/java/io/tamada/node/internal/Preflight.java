@@ -51,7 +51,8 @@ public final class Preflight {
         findings.addAll(Doctor.beforeStart(configuration, dataDir(), programs));
         socketDirectories();
         if (findings.size() > first && ServerRecord.isRunning(dataDir())) {
-            // These prevent only its next start. Meanwhile the running server needs an agent.
+            // These findings prevent only the next start of PostgreSQL. The running server still
+            // needs an agent, so they are not fatal.
             findings.subList(first, findings.size()).replaceAll(Preflight::notFatal);
         }
         logDirectory();
@@ -111,8 +112,9 @@ public final class Preflight {
         return Optional.ofNullable(programs.find("postgres"));
     }
 
-    /// A new server exits immediately if it cannot create its socket. An existing server may set
-    /// another directory in its own configuration files.
+    /// Checks that the socket directories are writable. A new server exits immediately if it cannot
+    /// create its socket. An existing server may set another directory in its own configuration
+    /// files.
     private void socketDirectories() {
         String[] setting = {"postgresql", "parameters", "unix_socket_directories"};
         Object given = configuration.document().at(setting);

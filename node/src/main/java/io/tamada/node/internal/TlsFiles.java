@@ -8,7 +8,7 @@ import java.util.List;
 public record TlsFiles(
         String section, String cert, String key, String password, String ca, String why) {
 
-    /// Returns those of the REST API, of the requests to other members, and of the DCS.
+    /// Returns the TLS settings of the REST API, of the requests to other members, and of the DCS.
     public static List<TlsFiles> all(String dcsSection) {
         String noDcs = "the DCS is unreachable";
         return List.of(

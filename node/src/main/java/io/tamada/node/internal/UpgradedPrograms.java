@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the programs that a major upgrade has chosen to a configuration that still names the
-/// others.
+/// Replaces `bin_dir` with the directory that a major upgrade has chosen, as long as the
+/// configuration still names the previous one.
 public final class UpgradedPrograms {
 
     private static final String[] BIN_DIR = {"postgresql", "bin_dir"};
@@ -33,7 +33,7 @@ public final class UpgradedPrograms {
                 : given.patched(ConfigDocument.of(Map.of("postgresql", Map.of("bin_dir", binDir))));
     }
 
-    /// Says what to update.
+    /// Returns a notice that asks the user to update `bin_dir`, if it has been replaced.
     static Optional<Diagnostic> notice(LocalConfiguration given) {
         return Optional.ofNullable(instead(given))
                 .map(binDir ->

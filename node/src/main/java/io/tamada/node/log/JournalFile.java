@@ -22,10 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the journal to a file, one JSON object per line. Only a separate thread touches the disk,
-/// so a slow one never delays a decision. Entries are dropped while the file cannot be written, for
-/// example on a full disk. The failure is logged once, and the number of dropped entries is logged
-/// on recovery; both are warnings only if the user has chosen the directory.
+/// Writes the journal to a file, one JSON object per line. A separate thread does all file access,
+/// so a slow disk never delays a decision. Entries are dropped while the file cannot be written,
+/// for example on a full disk. The failure is logged once, and the number of dropped entries is
+/// logged on recovery; both are warnings only if the user has configured the directory.
 ///
 /// At startup, the entries of earlier runs are read and the file is continued.
 public final class JournalFile implements JournalSink, AutoCloseable {
@@ -34,13 +34,14 @@ public final class JournalFile implements JournalSink, AutoCloseable {
     private static final int QUEUE = 1000;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    /// A restarted agent has little time to renew its lease.
+    /// The timeout for reading earlier entries. It is short, because a restarted agent has little
+    /// time to renew its lease.
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
     /// The number of entries that the engine keeps.
     private static final int EARLIER_MAX = 1000;
 
-    /// An entry, which the writer converts.
+    /// A queued entry. The writer thread converts it to JSON.
     private interface Line {
         Map<String, @Nullable Object> tree();
     }
@@ -56,7 +57,8 @@ public final class JournalFile implements JournalSink, AutoCloseable {
     private final Level trouble;
     private final Thread writer;
 
-    /// Opens when the disk has delivered the earlier lines. Parsing them cannot block.
+    /// Counted down when the earlier lines have been read from disk. They are parsed afterwards,
+    /// which cannot block.
     private final CountDownLatch read = new CountDownLatch(1);
 
     private final BlockingQueue<List<JournalEntry>> earlier = new ArrayBlockingQueue<>(1);
@@ -103,8 +105,8 @@ public final class JournalFile implements JournalSink, AutoCloseable {
         }
     }
 
-    /// Returns the entries of earlier runs; none if the disk does not deliver them in time. Only
-    /// one call is allowed, so that they are not retained here.
+    /// Returns the entries of earlier runs; none if they cannot be read in time. It may be called
+    /// only once, because this object does not keep the entries.
     @Override
     public List<JournalEntry> earlier(int most) {
         try {

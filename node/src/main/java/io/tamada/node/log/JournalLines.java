@@ -34,8 +34,8 @@ final class JournalLines {
         return List.copyOf(lines.subList(Math.max(0, lines.size() - most), lines.size()));
     }
 
-    /// Parses the lines. A run that could not read the file has numbered its entries from 1, so
-    /// these get later numbers.
+    /// Parses the lines, and makes their sequence numbers increase. A run that could not read the
+    /// file has numbered its entries from 1 again.
     static List<JournalEntry> entries(List<String> lines) {
         List<JournalEntry> result = new ArrayList<>();
         for (String line : lines) {

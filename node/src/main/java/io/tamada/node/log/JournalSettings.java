@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The parsed `journal` section.
 ///
-/// The journal is `NAME.journal` in `journal.dir` or `log.dir`, and otherwise `DATA_DIR.journal`:
-/// the data directory is the one path that every member has, and shares with no other. It is never
-/// inside that directory, which is copied to other members and must be empty for a clone.
+/// The journal is `NAME.journal` in `journal.dir` or `log.dir`, and otherwise `DATA_DIR.journal`,
+/// because every member has a data directory of its own. It is never inside that directory, which
+/// is copied to other members and must be empty for a clone.
 ///
-/// @param chosen whether the user has named the directory, and so expects a file there
+/// @param chosen whether the user has configured the directory, and so expects a file there
 /// @param mode the file permissions; -1 for the default of [RotatingFile]
 /// @param fileNum the number of rotated files to keep
 /// @param observations whether to also write the input of each decision
@@ -28,7 +28,8 @@ public record JournalSettings(
 
     private static final int OWNER_ONLY = 0600;
 
-    /// The default file size on the database's volume. It holds more entries than are read back.
+    /// The default file size when the journal is next to the data directory. Such a file holds more
+    /// entries than are read at startup.
     private static final long BESIDE_DATA_BYTES = 2_000_000;
 
     /// Parses the settings. Invalid values are treated as unset, because validation has already
@@ -46,7 +47,7 @@ public record JournalSettings(
         Key.Flag flag = AgentKeys.JOURNAL_OBSERVATIONS;
         boolean observations = Values.bool(journal.at(flag.leaf())).orElse(flag.defaultValue());
         long mode = Values.integer(journal.at("mode")).orElse(-1);
-        // Observations contain the dynamic configuration.
+        // Observations contain the dynamic configuration, which can contain passwords.
         int defaultMode = chosen && !observations ? -1 : OWNER_ONLY;
         long fileNum = Values.integer(journal.at(files.leaf())).orElse(files.defaultValue());
         long defaultSize = chosen ? size.defaultValue() : BESIDE_DATA_BYTES;

@@ -14,8 +14,8 @@ public final class Redactor {
     static final String MASK = "******";
     private static final int LENGTH_MIN = 6;
 
-    /// A message about a setting, such as `raft.password: must be set`, is followed by a word and
-    /// not by the value.
+    /// Matches a message about a setting, such as `raft.password: must be set`. The word after the
+    /// colon is not a password, and must not be masked.
     private static final String SETTING_IN_MESSAGE = "(?<=\\.\\w{0,20})\\w+: [a-z]+ ";
 
     private static final Pattern PASSWORD =

@@ -58,7 +58,8 @@ public final class RotatingFile implements LogSink {
         return opened;
     }
 
-    /// A new file has its mode from the start, because whoever opens it can read all that follows.
+    /// Creates the file with its final permissions. Changing them later would be too late for a
+    /// process that has already opened the file.
     private void create() throws IOException {
         try {
             Files.createFile(
@@ -66,7 +67,7 @@ public final class RotatingFile implements LogSink {
                     PosixFilePermissions.asFileAttribute(
                             permissions(mode < 0 ? DEFAULT_MODE : mode)));
         } catch (FileAlreadyExistsException _) {
-            // It is continued.
+            // New lines are appended to the existing file.
         }
     }
 

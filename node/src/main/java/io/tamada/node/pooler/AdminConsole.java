@@ -52,6 +52,7 @@ final class AdminConsole {
                 .with("PGOPTIONS", "");
     }
 
+    /// Reads the current state of this PgBouncer.
     /// @param mayBePaused whether a `PAUSE` may have been sent and not undone
     Observed observe(boolean mayBePaused) throws IOException, InterruptedException {
         List<Observed.Database> databases = new ArrayList<>();
@@ -80,9 +81,10 @@ final class AdminConsole {
         return new Observed(paused, databases, servers);
     }
 
-    /// PgBouncer 1.18 reveals a pause only in how it refuses a command. That leaves an error in its
-    /// log, so it is asked only if there is reason to suspect a pause. A pause closes all idle
-    /// server connections.
+    /// Detects a pause in PgBouncer 1.18 and earlier, which lack `SHOW STATE` and reveal a pause
+    /// only in the error message for another `PAUSE`. That command leaves an error in PgBouncer's
+    /// log, so it is sent only if a pause is likely. A paused PgBouncer has no idle server
+    /// connections.
     private boolean isPausedWithoutState(boolean mayBePaused, List<Observed.Server> servers)
             throws IOException, InterruptedException {
         boolean suspected =
@@ -109,8 +111,9 @@ final class AdminConsole {
         return values;
     }
 
-    /// Whether the next login may reach another process. `so_reuseport` alone does not show that
-    /// there is one, and systemd can share a port without it.
+    /// Whether several processes listen on this address, so that the next login may reach another
+    /// one. The listening sockets are counted if possible: `so_reuseport` can be on with a single
+    /// process, and systemd can share a port without it.
     boolean isShared() {
         if (isSocket()) {
             return false;
@@ -155,7 +158,8 @@ final class AdminConsole {
         return address.hosts().getFirst().startsWith("/");
     }
 
-    /// PgBouncer admits this user from its own account, without any lookup.
+    /// Whether this is the user `pgbouncer` on a Unix socket. PgBouncer accepts that login from its
+    /// own operating system user, without looking it up.
     private boolean isOwnAccount() {
         return settings.user().equals("pgbouncer") && isSocket();
     }
@@ -207,7 +211,8 @@ final class AdminConsole {
         return open;
     }
 
-    /// A user in `stats_users` can log in and read everything, and would fail only in a switchover.
+    /// Checks that the user is in `admin_users`. A user in `stats_users` can log in and read
+    /// everything, so the mistake would otherwise show only in a switchover.
     private void requireAdmin() throws IOException {
         if (!isOwnAccount()
                 && !List.of(config.getOrDefault("admin_users", "").split("[,\\s]+", -1))
@@ -216,7 +221,8 @@ final class AdminConsole {
         }
     }
 
-    /// A connection that stayed open would block PgBouncer's `SHUTDOWN WAIT_FOR_CLIENTS`.
+    /// Closes the connection. An open connection would block PgBouncer's `SHUTDOWN
+    /// WAIT_FOR_CLIENTS`.
     void disconnect() {
         if (session != null) {
             session.close();

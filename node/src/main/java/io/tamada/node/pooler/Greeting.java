@@ -2,27 +2,29 @@ package io.tamada.node.pooler;
 
 import java.math.BigInteger;
 
-/// The origin of the parameters, such as `in_hot_standby` and `server_version`, with which a
-/// PgBouncer greets its clients. It keeps those of each pool's first server login until the pool's
-/// address changes or it gets `RECONNECT`, and its admin console does not show them.
+/// Identifies the server whose startup parameters, such as `in_hot_standby` and `server_version`,
+/// PgBouncer reports to new clients. PgBouncer caches them from the first server login of each
+/// pool, until the pool's address changes or it receives `RECONNECT`. Its admin console does not
+/// show them.
 record Greeting(Target.Address address, Incarnation server) {
 
-    /// Whether PgBouncer would keep this greeting although the leader has another.
+    /// Whether PgBouncer would keep these cached parameters although the leader now reports others.
     ///
     /// @param repointed whether the agent gives PgBouncer the leader's address
     boolean isOutdatedBy(Greeting current, boolean repointed) {
         if (address.equals(current.address) || isRolledBackBy(current)) {
             return !server.equals(current.server);
         }
-        // One primary greets like the next. A proxy may still lead to the former one, which would
-        // now greet as a standby.
+        // All primaries of a cluster report the same parameters, so a new timeline alone needs no
+        // reconnect. A reconnect through a proxy could reach the former primary, which would now
+        // report that it is a standby.
         return !repointed
                 && (!server.system().equals(current.server.system())
                         || server.isInRecovery() != current.server.isInRecovery());
     }
 
-    /// Whether the leader has returned to an older cluster. A system identifier begins with the
-    /// time of its creation.
+    /// Whether a major upgrade has been rolled back, so that the leader has an older system
+    /// identifier. A system identifier begins with the time of its creation.
     boolean isRolledBackBy(Greeting current) {
         return new BigInteger(current.server.system().value())
                         .compareTo(new BigInteger(server.system().value()))

@@ -8,19 +8,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A period in which the server at one address keeps its role and its major version. Every
-/// promotion begins a timeline, and every major upgrade or rollback changes the system identifier,
-/// so a comparison also reveals a change that was undone while nobody was looking.
+/// promotion starts a new timeline, and every major upgrade or rollback changes the system
+/// identifier, so a comparison also detects a change that was reverted between two checks.
 ///
-/// @param timeline that of a primary, or [#IN_RECOVERY]: a standby follows its source to another
-///   timeline without any effect on its clients
+/// @param timeline the timeline of a primary, or [#IN_RECOVERY] for a standby, whose timeline
+///     changes have no effect on its clients
 record Incarnation(SystemId system, int timeline) {
 
     static final int IN_RECOVERY = 0;
 
     private static final Pattern SUFFIX = Pattern.compile("_(\\d{10,})_(\\d{1,9})$");
 
-    /// Returns the leader's incarnation. What the DCS does not show is taken to be unchanged. A
-    /// leader that does not serve yet may publish the role of its stopped data.
+    /// Returns the leader's incarnation. Values that are missing from the DCS are assumed to be
+    /// unchanged. The role is ignored until the leader accepts clients, because it may be the role
+    /// from before its server stopped.
     static @Nullable Incarnation of(
             @Nullable SystemId system, MemberStatus leader, @Nullable Incarnation before) {
         if (system == null) {
@@ -41,7 +42,7 @@ record Incarnation(SystemId system, int timeline) {
         return timeline == IN_RECOVERY;
     }
 
-    /// Returns the end of a name that records this incarnation.
+    /// Returns a suffix that records this incarnation in a name.
     String suffix() {
         return "_" + system + "_" + timeline;
     }

@@ -21,11 +21,11 @@ import java.util.zip.CRC32;
 /// The file that PgBouncer's `[databases]` section includes.
 ///
 /// `SHOW DATABASES` does not list the entry `*`, so the file ends with a marker entry whose
-/// `dbname` is a checksum of the others. An instance that lists it has loaded exactly this content.
-/// The checksum is followed by the target's [Incarnation], so that an instance can tell a restarted
-/// agent which one it was last given.
+/// `dbname` is a checksum of the other entries. An instance that lists the marker has loaded
+/// exactly this content. The checksum is followed by the target's [Incarnation], so that a
+/// restarted agent can read which incarnation an instance was last configured for.
 ///
-/// @param databases names with their further options
+/// @param databases the database names, each with its additional options
 record IncludeFile(Path path, Map<String, String> databases) {
 
     /// The name of the marker entry.
@@ -51,7 +51,8 @@ record IncludeFile(Path path, Map<String, String> databases) {
         return agrees(dbname, label(target), target);
     }
 
-    /// Compares texts that end with a label. An unknown incarnation does not erase a recorded one.
+    /// Compares two texts that end with the marker's `dbname`. If the target's incarnation is
+    /// unknown, any recorded incarnation matches, so that it is not erased.
     private static boolean agrees(String actual, String wanted, Target target) {
         return actual.equals(wanted)
                 || (target.incarnation() == null && actual.startsWith(wanted + "_"));
@@ -90,8 +91,8 @@ record IncludeFile(Path path, Map<String, String> databases) {
         }
     }
 
-    /// One write, padded to the old length, so that a reader never finds the file empty or with a
-    /// remainder of the old content.
+    /// Overwrites the file with a single write that is padded to the old length, so that a reader
+    /// never finds it empty or with a remainder of the old content.
     private void overwrite(byte[] content) throws IOException {
         try (FileChannel file =
                 FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.CREATE)) {
@@ -109,7 +110,8 @@ record IncludeFile(Path path, Map<String, String> databases) {
         DurableFiles.sync(path.resolveSibling("."));
     }
 
-    /// Fails rather than replace the file with one that its group can no longer read.
+    /// Replaces the file with a new one. Fails if the old file's group would no longer be able to
+    /// read it.
     private void replace(String content) throws IOException {
         PosixFileAttributes old = Files.readAttributes(path, PosixFileAttributes.class);
         boolean _ =

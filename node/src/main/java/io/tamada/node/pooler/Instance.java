@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Brings one PgBouncer into the wanted state. Each instance has its own thread, so that one that
 /// hangs does not delay the others.
 ///
-/// It ends only pauses that this agent or an earlier one may have begun. `RESUME` would also cancel
-/// an operator's `PAUSE`, or a shutdown of PgBouncer that waits for transactions.
+/// It resumes only a pause that this agent, or an earlier run of it, may have started. `RESUME`
+/// would also cancel an operator's `PAUSE`, or a shutdown of PgBouncer that waits for transactions.
 final class Instance {
 
     private static final System.Logger LOG = System.getLogger(Instance.class.getName());
@@ -37,18 +37,20 @@ final class Instance {
     private final AtomicReference<CountDownLatch> nextPass =
             new AtomicReference<>(new CountDownLatch(1));
 
-    /// `KILL` also pauses a database.
+    /// The databases for which this agent has sent `KILL`. That command also pauses a database, so
+    /// they must be resumed.
     private final Set<String> killed = new HashSet<>();
 
     private Observed observed = new Observed(false, List.of(), List.of());
     private @Nullable ResumeTimer timer;
 
-    /// What its pools may have cached; null if unknown.
+    /// The server whose startup parameters the pools may have cached; null if unknown.
     private @Nullable Greeting greeting;
 
     private LoginSource login = LoginSource.ELSEWHERE;
 
-    /// An earlier agent may have been killed together with its timer.
+    /// Whether the agent may have sent `PAUSE`. It is true at first, because an earlier agent may
+    /// have been killed together with its resume timer.
     private boolean ownsPause = true;
 
     private volatile boolean draining;
@@ -65,16 +67,16 @@ final class Instance {
         this.alarms = alarms;
     }
 
-    /// Starts a pass now.
+    /// Starts a reconciliation pass now.
     ///
-    /// @return opens when a pass that began after this call has ended
+    /// @return a latch that is counted down when a pass that began after this call has ended
     CountDownLatch wake() {
         CountDownLatch pass = nextPass.get();
         wakeUps.release();
         return pass;
     }
 
-    /// Whether it is paused, but transactions are still running.
+    /// Whether PgBouncer is paused, but transactions are still running.
     boolean isDraining() {
         return draining;
     }
@@ -104,13 +106,15 @@ final class Instance {
         }
     }
 
-    /// Transactions are dropped last, because a paused PgBouncer refuses `KILL`.
+    /// Runs one pass, and returns whether PgBouncer is in the wanted state. Connections to a former
+    /// primary are dropped last, because a paused PgBouncer refuses `KILL`.
     private boolean reconcile(Wanted now) throws InterruptedException {
         Wanted.Hold hold = now.hold();
         Target target = now.target();
         try {
             observe();
-            // A `RESUME` could reach another process, and leave this one paused.
+            // Do not pause a process that shares its port: `RESUME` could reach another process,
+            // and leave this one paused.
             if (!checkSharing() && hold != null && !observed.paused()) {
                 pause(hold.until());
             }
@@ -123,7 +127,8 @@ final class Instance {
             return false;
         }
         if (hold != null) {
-            // A proxy does not follow a leader that is still being promoted.
+            // Without an include file, wait until the pause has ended, because a proxy does not
+            // route to a leader that is still being promoted.
             return file == null || target == null || follow(target);
         }
         boolean followed = target == null || follow(target);
@@ -134,6 +139,7 @@ final class Instance {
         return settled;
     }
 
+    /// Raises or clears the alarm for a shared port.
     /// @return whether other processes share the address
     private boolean checkSharing() {
         boolean shared = console.isShared();
@@ -152,7 +158,7 @@ final class Instance {
         try {
             login = console.loginSource();
         } catch (IOException | RuntimeException _) {
-            // The last result stands. The next pass reports a console that does not respond.
+            // Keep the last result. The next pass reports a console that does not respond.
         }
         if (login == LoginSource.UNKNOWN && before != LoginSource.UNKNOWN) {
             LOG.log(
@@ -169,7 +175,8 @@ final class Instance {
                                 : null);
     }
 
-    /// The greeting is discarded first, because the loaded file records that as done.
+    /// Points PgBouncer at the target. Outdated startup parameters are discarded first, because the
+    /// marker in the loaded include file records that this has been done.
     private boolean follow(Target target) throws InterruptedException {
         if (greeting == null && file != null) {
             greeting = observed.recordedGreeting();
@@ -204,7 +211,8 @@ final class Instance {
             throws IOException, InterruptedException {
         if (file != null && !observed.paused() && cached.isRolledBackBy(current)) {
             // A pool never forgets a tracked parameter, and fails every client if the older server
-            // does not know it. An error is no reason to drop the other databases' clients again.
+            // does not know it, so the pools are dropped. An error is ignored, because a retry
+            // would drop the clients of the other databases again.
             List<Target.Address> own = List.of(cached.address(), current.address());
             var _ =
                     kill(
@@ -218,9 +226,9 @@ final class Instance {
                 System.Logger.Level.INFO,
                 "{0} renews its server connections, because the leader has changed its role or version",
                 name);
-        // A RELOAD follows. If it reconnected again, it would abort the logins that have just
-        // begun,
-        // and PgBouncer would reject clients until server_login_retry has passed.
+        // Repointing sends RELOAD next. Where RELOAD also reconnects, send it now instead of
+        // RECONNECT. A second reconnect would abort the logins that have just begun, and PgBouncer
+        // would reject clients until server_login_retry has passed.
         return order(file != null && console.reconnectsOnReload() ? "RELOAD" : "RECONNECT");
     }
 
@@ -323,7 +331,8 @@ final class Instance {
         return observed.busyElsewhere(address, server -> mayBe(address.host(), server));
     }
 
-    /// A name that cannot be resolved is no reason to drop clients.
+    /// Whether the host may have this address. It is true for a name that cannot be resolved, so
+    /// that a DNS failure drops no clients.
     private static boolean mayBe(String host, InetAddress server) {
         try {
             return List.of(InetAddress.getAllByName(host)).contains(server);

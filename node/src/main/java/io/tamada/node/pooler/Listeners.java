@@ -25,8 +25,8 @@ final class Listeners {
 
     private Listeners() {}
 
-    /// Returns among how many sockets the kernel distributes the connections to an address; 0 if
-    /// that is unknown, as for another host.
+    /// Returns the number of sockets among which the kernel distributes the connections to an
+    /// address; 0 if that is unknown, as for another host.
     static int count(String host, int port) {
         try {
             List<InetAddress> bound = boundTo(port);
@@ -47,7 +47,8 @@ final class Listeners {
         }
     }
 
-    /// A table begins with the listening sockets, so the many others are not read.
+    /// Returns the addresses that listen on a port. Each table lists the listening sockets first,
+    /// so reading stops at the first other socket.
     private static List<InetAddress> boundTo(int port) throws IOException {
         List<InetAddress> bound = new ArrayList<>();
         for (Path table : TABLES.stream().filter(Files::exists).toList()) {

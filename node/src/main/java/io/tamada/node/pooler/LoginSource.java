@@ -23,9 +23,9 @@ enum LoginSource {
 
     private static final Pattern USER = Pattern.compile("\\s*\"((?:[^\"]++|\"\")*+)\"");
 
-    /// Whether an unknown user would be looked up. That precedes the choice of a method, so it
-    /// includes `trust`, `peer` and `cert`. The admin console has no such login without
-    /// `auth_dbname`.
+    /// Whether PgBouncer looks up unknown users with `auth_query`. It does so before it chooses the
+    /// authentication method, so this also applies to `trust`, `peer` and `cert`. For the admin
+    /// console, the lookup requires `auth_dbname`.
     ///
     /// @param config the result of `SHOW CONFIG`
     static boolean looksUpUsers(Map<String, String> config) {
@@ -34,10 +34,10 @@ enum LoginSource {
                 && !Set.of("any", "pam", "ldap").contains(config.getOrDefault("auth_type", ""));
     }
 
-    /// Decides for a PgBouncer that [looks up users][#looksUpUsers].
+    /// Returns where a PgBouncer that [looks up users][#looksUpUsers] finds this user.
     ///
     /// @param known the result of `SHOW USERS`; empty if it is incomplete. From PgBouncer 1.23 on
-    ///   it includes users that were looked up, and only the files tell them apart.
+    ///     it also lists users that were looked up, so the files must be read to distinguish them.
     static LoginSource of(String user, Map<String, String> config, Set<String> known) {
         if (!known.isEmpty() && !known.contains(user)) {
             return DATABASE;
@@ -71,12 +71,14 @@ enum LoginSource {
                 .collect(Collectors.toSet());
     }
 
-    /// A user that matches such a rule is not looked up.
+    /// Whether the HBA file has an `ldap` rule. PgBouncer does not look up a user that matches such
+    /// a rule.
     private static boolean hasLdap(Stream<String> hbaFile) {
         return hbaFile.anyMatch(line -> line.matches("[^#]*\\bldap\\b.*"));
     }
 
-    /// A relative name depends on PgBouncer's working directory.
+    /// Reads one of PgBouncer's files. A relative name is refused, because PgBouncer's working
+    /// directory is unknown.
     private static <T> T read(String name, Function<Stream<String>, T> reader) throws IOException {
         if (!name.startsWith("/") || !Files.isRegularFile(Path.of(name))) {
             throw new IOException(name + " is not the absolute path of a file");

@@ -52,7 +52,8 @@ record Observed(boolean paused, List<Database> databases, List<Server> servers) 
                         database.name().equals(name) && !addresses.contains(database.address()));
     }
 
-    /// Returns the greeting that the loaded include file records; null if it has none.
+    /// Returns the server that the marker in the loaded include file records; null if it records
+    /// none.
     @Nullable Greeting recordedGreeting() {
         for (Database database : databases) {
             if (database.name().equals(IncludeFile.MARKER)) {

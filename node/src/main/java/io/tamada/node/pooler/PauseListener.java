@@ -15,20 +15,23 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Has every member pause its PgBouncer before a planned stop of the leader's server.
+/// Asks every member to pause its PgBouncer before a planned stop of the leader's server.
 final class PauseListener implements ServerListener {
 
-    /// PgBouncer gives up on a waiting client long before this.
+    /// The longest pause for a major upgrade. PgBouncer disconnects a waiting client long before
+    /// this.
     private static final Duration UPGRADE_MAX = Duration.ofMinutes(30);
 
     private final Poolers own;
     private final PoolerPause pause;
     private final PoolerSettings settings;
 
-    /// The pause of a task that has ended, until this member serves again or has a successor.
+    /// The pause that continues after its task has ended, until this member accepts clients again
+    /// or another member is the leader.
     private final AtomicReference<@Nullable Deadline> outlasting = new AtomicReference<>();
 
-    /// A probe that has begun before the task ended may still show the server as it was.
+    /// The value of `outlasting` when the current probe began. A probe that began before the task
+    /// ended may still show the earlier state of the server, and must not end the pause.
     private @Nullable Deadline outlastingBeforeProbe;
 
     /// Whether this is the primary or the standby leader.
@@ -47,7 +50,8 @@ final class PauseListener implements ServerListener {
         outlastingBeforeProbe = outlasting.get();
     }
 
-    /// A leader that serves again has restarted, or its switchover was given up.
+    /// Ends the pause when this member accepts clients as the leader again, which happens after a
+    /// restart or an abandoned switchover.
     @Override
     public void observed(LocalPostgres seen) {
         Deadline ended = outlastingBeforeProbe;
@@ -107,7 +111,8 @@ final class PauseListener implements ServerListener {
         }
     }
 
-    /// Clients begin to wait only after the checkpoint that precedes the stop.
+    /// Pauses PgBouncer just before the server stops, so that clients do not wait for the preceding
+    /// checkpoint.
     private final class Pausing implements TaskListener {
 
         private final Duration expected;

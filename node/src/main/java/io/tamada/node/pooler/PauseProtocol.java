@@ -25,7 +25,8 @@ record PauseProtocol(MemberRelay relay) {
         NONE
     }
 
-    /// Members that are unreachable or do not know the request take no part.
+    /// Asks a member to pause its PgBouncer. A member that is unreachable or does not support the
+    /// request is skipped.
     ///
     /// @return false if transactions are still running
     boolean pause(MemberStatus member, MemberName leader, Duration expected, Deadline by)

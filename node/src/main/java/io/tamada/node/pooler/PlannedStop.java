@@ -43,7 +43,8 @@ enum PlannedStop {
         };
     }
 
-    /// Errs towards yes, which costs a bounded wait. The election decides.
+    /// Whether another member may become the next leader. In doubt it returns true, which only
+    /// makes clients wait for a limited time. The leader race makes the real decision.
     private static boolean maySucceed(
             MemberStatus other, MemberName me, ClusterView view, ClusterSettings settings) {
         return !other.name().equals(me)

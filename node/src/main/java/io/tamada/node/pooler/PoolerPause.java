@@ -26,7 +26,7 @@ final class PoolerPause {
     private final PauseProtocol protocol;
     private final TimeSource time;
 
-    /// Keeps the end of one pause from overtaking the start of the next.
+    /// Orders the requests, so that the end of one pause cannot overtake the start of the next.
     private final Lock requests = new ReentrantLock();
 
     private volatile @Nullable Deadline wantedUntil;
@@ -38,14 +38,17 @@ final class PoolerPause {
         this.time = time;
     }
 
-    /// Identifies the current pause; null if none is wanted.
+    /// Returns the deadline of the current pause, which also identifies it; null if no pause is
+    /// wanted.
     @Nullable Deadline current() {
         Deadline until = wantedUntil;
         return until == null || until.hasPassed() ? null : until;
     }
 
+    /// Pauses PgBouncer on all members.
+    ///
     /// @param expected how long the pause must be able to last, if that exceeds `resume_timeout`
-    /// @return false if transactions are still running somewhere; all stay paused
+    /// @return false if transactions are still running on a member; all members stay paused
     boolean begin(Duration expected) throws InterruptedException {
         requests.lockInterruptibly();
         try {

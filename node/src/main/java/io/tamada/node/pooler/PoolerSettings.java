@@ -17,10 +17,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The section `pgbouncer`.
+/// The parsed `pgbouncer` section.
 ///
 /// @param includeFile null when the instances find the primary by other means
-/// @param databases names with their further options
+/// @param databases the database names, each with its additional options
 /// @param force whether transactions that outlast `pauseTimeout` are aborted
 public record PoolerSettings(
         List<HostPort> instances,
@@ -35,9 +35,9 @@ public record PoolerSettings(
     private static final int DEFAULT_PORT = 6432;
     private static final Pattern SOCKET = Pattern.compile("(/[^:]*)(?::([1-9]\\d{0,4}))?");
 
-    /// Null for an empty section.
+    /// Parses the section; returns null if it is empty.
     ///
-    /// @throws IllegalArgumentException naming the setting that is wrong
+    /// @throws IllegalArgumentException if a setting is invalid; the message names it
     public static @Nullable PoolerSettings of(ConfigDocument section) {
         if (section.root().isEmpty()) {
             return null;

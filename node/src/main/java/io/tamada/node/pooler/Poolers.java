@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Derives the wanted state of this member's PgBouncer instances from the DCS and from the leader's
-/// requests, and keeps the include file in step with it.
+/// requests, and keeps the include file up to date.
 ///
 /// A pause ends when another member serves as the leader, when the member that requested it no
 /// longer confirms it, or after its timeout.
@@ -68,7 +68,9 @@ public final class Poolers implements AutoCloseable {
     /// When the pause was requested or last confirmed.
     private volatile long confirmedNanos;
 
-    /// @param psql finds the program
+    /// Creates the controllers of the instances, without starting them.
+    ///
+    /// @param psql returns the path of `psql`
     public Poolers(
             PoolerSettings settings, Supplier<String> psql, MemberRelay relay, TimeSource time) {
         this.settings = settings;
@@ -85,12 +87,12 @@ public final class Poolers implements AutoCloseable {
         clusterPause = new PoolerPause(this, settings, protocol, time);
     }
 
-    /// Returns what pauses the poolers around a planned stop of the server.
+    /// Returns a listener that pauses PgBouncer during a planned stop of the server.
     public ServerListener listener() {
         return new PauseListener(this, clusterPause, settings);
     }
 
-    /// Takes part from now on. To be called before the member starts.
+    /// Starts to control the instances. It must be called before the member starts.
     public void join(HaNode member) {
         node = member;
         if (!instances.isEmpty()) {
@@ -102,7 +104,7 @@ public final class Poolers implements AutoCloseable {
         return Objects.requireNonNull(node);
     }
 
-    /// Returns the differences from the wanted state that last.
+    /// Returns an alarm for each persistent difference from the wanted state.
     public List<Finding> problems() {
         return alarms.problems();
     }
@@ -201,8 +203,9 @@ public final class Poolers implements AutoCloseable {
                 || leader.isPrimary() == node().status().settings().isStandbyCluster();
     }
 
-    /// Member keys change all the time, and matter only in a transition. So does the system
-    /// identifier, which has no hint of its own.
+    /// Wakes the thread for a relevant change in the DCS. Member keys change all the time, and
+    /// matter only during a transition. The same applies to the system identifier, whose change is
+    /// reported as `OTHER`.
     private void hint(WakeUps.Hint hint) {
         if (hint == WakeUps.Hint.LEADER
                 || ((hint == WakeUps.Hint.MEMBERS || hint == WakeUps.Hint.OTHER)

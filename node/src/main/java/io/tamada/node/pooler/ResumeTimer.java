@@ -10,8 +10,9 @@ import java.util.List;
 /// A process that sends `RESUME` if the agent is killed, or does not cancel it in time.
 final class ResumeTimer {
 
-    /// Runs the given command when its input ends without a word, or after a timeout. It does so
-    /// twice, in case the agent died with a `PAUSE` on its way.
+    /// A shell script that runs the given command after a timeout, or when its input ends without
+    /// the word `cancel`. It runs the command twice, in case the agent died while a `PAUSE` was
+    /// still in transit.
     private static final String SCRIPT =
             """
             trap '' HUP INT TERM
@@ -25,6 +26,7 @@ final class ResumeTimer {
 
     private final Process process;
 
+    /// Starts the timer.
     /// @param psql the program with its connection settings
     ResumeTimer(Command psql, Duration timeout) throws IOException {
         String seconds = Long.toString(timeout.toSeconds() + 1);

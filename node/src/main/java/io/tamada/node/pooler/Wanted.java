@@ -24,8 +24,9 @@ record Wanted(@Nullable Target target, @Nullable Hold hold) {
         return new Wanted(target, next);
     }
 
-    /// Follows the leader once it serves clients, which also ends the pause of its predecessor.
-    /// Paused instances follow it earlier, in case their timer has to resume them.
+    /// Returns the wanted state for a new view of the cluster. The target changes to the leader
+    /// once that accepts clients, which also ends the pause that its predecessor has requested.
+    /// During a pause the target changes earlier, in case the resume timer ends the pause.
     ///
     /// @param view read after the pause was requested
     Wanted after(ClusterView view) {
@@ -41,7 +42,8 @@ record Wanted(@Nullable Target target, @Nullable Hold hold) {
         return new Wanted(new Target(leader.name(), url, incarnation), succeeded ? null : hold);
     }
 
-    /// A leader with the role `promoted` is still in recovery.
+    /// Whether the leader accepts clients as the primary or the standby leader. A leader with the
+    /// role `promoted` is still in recovery.
     static boolean serves(@Nullable MemberStatus leader) {
         return leader != null
                 && leader.isRunning()

@@ -29,11 +29,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Rehearses the routes to one other member. One thread at a time runs it.
+/// Tests the requests and logins to one other member that a failover would need. Only one thread at
+/// a time runs it.
 final class PeerRehearsal {
     private static final System.Logger LOG = System.getLogger(PeerRehearsal.class.getName());
 
-    /// What this member knows and uses at one moment.
+    /// A snapshot of this member's status and settings.
     record Own(
             HaStatus status,
             ClusterView view,
@@ -50,7 +51,8 @@ final class PeerRehearsal {
     private final Map<Route, Trial> trials = new ConcurrentHashMap<>();
     private MemberReport report = MemberReport.unreachable("not queried");
 
-    /// A server that has just started reports none.
+    /// The last access version that the member has reported. It is remembered, because a server
+    /// that has just started reports none.
     private String accessVersion = "";
 
     private List<String> access = List.of();
@@ -164,14 +166,16 @@ final class PeerRehearsal {
     }
 
     private void logIn(Own own, MemberStatus member, Peer peer) throws InterruptedException {
-        // The servers differ on purpose, so an earlier result no longer holds either.
+        // The servers differ on purpose during a major upgrade, and so do access rules that depend
+        // on the role. Skip the logins, and discard their earlier results.
         if (own.view().upgrade() != null
                 || (own.logins().rulesDependOnRole()
                         && !own.view().leader().isHeldBy(peer.name()))) {
             trials.replaceAll((route, trial) -> route.isLogin() ? new Trial(route) : trial);
             return;
         }
-        // A member without a server may be cloning, and needs the source's WAL senders for that.
+        // Skip the logins while either server is down. This member may be cloning, and then needs
+        // the WAL senders of the source.
         if (own.status().postgres().running() == null || expected(own, member) == null) {
             return;
         }
@@ -212,7 +216,8 @@ final class PeerRehearsal {
         attempt(peer, route, circumstances, () -> checked(guarded, own, member, peer));
     }
 
-    /// A failure counts only if the server has not been stopped or promoted since its last status.
+    /// Tries a login. A failure is reported only if the server has not been stopped or promoted
+    /// since its last status.
     private Rehearsal checked(PeerRoutes.Login login, Own own, MemberStatus member, Peer peer)
             throws InterruptedException {
         ExpectedServer server = expected(own, member);
@@ -227,7 +232,7 @@ final class PeerRehearsal {
                 : Rehearsal.PENDING;
     }
 
-    /// Returns null unless the member's server runs.
+    /// Returns what the member's server should report after a login; null if it is not running.
     private @Nullable ExpectedServer expected(Own own, MemberStatus member) {
         SystemId cluster = own.view().systemId();
         String url = member.connUrl();

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 record PeerRoutes(MemberRelay relay, TimeSource time) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /// @param report has a problem unless the outcome is a success
+    /// The result of a status request.
+    ///
+    /// @param report the member's status, which has a problem unless the outcome is a success
     record Status(Rehearsal outcome, MemberReport report) {}
 
     /// A login that returns how the server differs from the expected one, or null.
@@ -27,9 +29,10 @@ record PeerRoutes(MemberRelay relay, TimeSource time) {
         @Nullable String run(ExpectedServer server) throws SQLException;
     }
 
-    /// The relay treats a response from anyone else as none.
+    /// Requests a member's status. The relay treats a response from another member as no response.
     ///
-    /// @param cached spares a standby the HA cycle, and its read of the DCS
+    /// @param cached whether to accept a cached status, which saves a standby an HA cycle and a
+    ///     read of the DCS
     Status status(Peer peer, boolean cached) throws InterruptedException {
         String path = cached ? "/patroni?cached=true" : "/patroni";
         MemberRelay.Reply reply =
@@ -44,8 +47,9 @@ record PeerRoutes(MemberRelay relay, TimeSource time) {
         return new Status(failure, MemberReport.unreachable(failure.error()));
     }
 
-    /// Every release, and Patroni, authorizes the request first, and then rejects the empty object
-    /// with 400. Patroni responds with 502 while it has failsafe mode off.
+    /// Tests whether a member would authorize a failsafe request, by sending an empty JSON object.
+    /// Tamada and Patroni authorize the request first, and then reject the body with 400. Patroni
+    /// responds with 502 while its failsafe mode is off.
     Rehearsal failsafe(Peer peer, List<String> methods) throws InterruptedException {
         for (String method : methods) {
             MemberRelay.Reply reply =
@@ -67,7 +71,8 @@ record PeerRoutes(MemberRelay relay, TimeSource time) {
         };
     }
 
-    /// A server that is starting or full, and a program that cannot be run, prove nothing.
+    /// Tries a login. The result stays pending if the server is starting or has no free connection,
+    /// or if a program cannot be run.
     static Rehearsal login(Login login, ExpectedServer server) {
         try {
             String difference = login.run(server);

@@ -9,14 +9,16 @@ import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers a [PasswordRefusal] of the rehearsals. All members have the same roles, so one refusal
-/// stands for all of them, until the password or the refusing member changes.
+/// Remembers a [PasswordRefusal], so that the rehearsals do not send a refused password again. All
+/// members have the same roles, so one refusal applies to all of them, until the password or the
+/// refusing member changes.
 ///
 /// One instance guards one role. It lets one login run at a time.
 final class RefusedPassword {
 
-    /// The change that has caused a refusal can take this long to show in the other member's
-    /// status, and must not be taken for its correction at once.
+    /// The minimum time before a change on the refusing member allows a new attempt. The change
+    /// that caused the refusal can take this long to appear in that member's status, and must not
+    /// be mistaken for the correction.
     private static final Duration QUIET = Duration.ofSeconds(45);
 
     interface Login {
@@ -36,7 +38,8 @@ final class RefusedPassword {
 
     /// Logs in, or throws the earlier refusal.
     ///
-    /// @param configuration differs once this member has been reloaded or has another password
+    /// @param configuration a value that changes when this member is reloaded or gets another
+    ///     password
     synchronized @Nullable String logIn(MemberName member, Object configuration, Login login)
             throws SQLException {
         if (refusal != null && refusal.password().stands(configuration)) {
@@ -58,7 +61,7 @@ final class RefusedPassword {
         }
     }
 
-    /// Notes that a member has other roles, access rules or another address, or has stopped.
+    /// Records that a member's roles, access rules or address have changed, or that it has stopped.
     synchronized void changed(MemberName member) {
         changed |= refusal != null && refusal.by().equals(member);
     }

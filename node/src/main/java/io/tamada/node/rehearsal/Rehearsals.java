@@ -41,8 +41,9 @@ public final class Rehearsals implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Rehearsals.class.getName());
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /// No login competes with a promotion and the standbys' first connections, or precedes the
-    /// other member's installation of a new dynamic configuration.
+    /// How long logins are postponed after a change of the leader or of the dynamic configuration.
+    /// They must not compete with a promotion and the standbys' first connections, or run before
+    /// the other member has applied the configuration.
     private static final Duration AFTER_CHANGE = Duration.ofSeconds(3);
 
     private static final Duration AFTER_ERROR = Duration.ofMinutes(1);
@@ -58,11 +59,13 @@ public final class Rehearsals implements AutoCloseable {
             Executors.newThreadPerTaskExecutor(PlatformThreads.factory("rehearsal"));
     private volatile Instant configuredAt;
 
-    /// Opens at the next event of this member, or its next reload.
+    /// Counted down at the next event or reload of this member.
     private final AtomicReference<CountDownLatch> nextChange =
             new AtomicReference<>(new CountDownLatch(1));
 
-    /// @param postgresql gives the effective `postgresql` section
+    /// Creates the rehearsals, without starting them.
+    ///
+    /// @param postgresql returns the effective `postgresql` section
     public Rehearsals(
             HaNode node, MemberRelay relay, Function<ClusterSettings, ConfigDocument> postgresql) {
         this.node = node;
@@ -100,14 +103,16 @@ public final class Rehearsals implements AutoCloseable {
         nextChange.getAndSet(new CountDownLatch(1)).countDown();
     }
 
-    /// Waits for a change, or until work is due. A tick follows, in which changes accumulate.
+    /// Waits for a change, or until work is due. It then sleeps for one more tick, so that several
+    /// changes are handled together.
     private static void pause(CountDownLatch change, Duration untilDue)
             throws InterruptedException {
         boolean _ = change.await(untilDue.minus(TICK).toNanos(), TimeUnit.NANOSECONDS);
         Thread.sleep(TICK);
     }
 
-    /// Each member has a thread, so that one that does not respond delays no other.
+    /// Starts the rehearsals with a member, unless they run already. Each member has its own
+    /// thread, so that an unreachable one does not delay the others.
     private void include(MemberName name) {
         if (name.equals(node.status().member().name()) || peers.containsKey(name)) {
             return;
@@ -166,7 +171,8 @@ public final class Rehearsals implements AutoCloseable {
         return before.status().settings().document().equals(status.settings().document());
     }
 
-    /// Parses the settings only when they have changed.
+    /// Returns the current snapshot of this member. The settings are parsed again only if they have
+    /// changed.
     private PeerRehearsal.Own own(
             HaStatus status, ClusterView view, PeerRehearsal.@Nullable Own before) {
         Instant configured = configuredAt;
@@ -186,15 +192,15 @@ public final class Rehearsals implements AutoCloseable {
                 new LoginRehearsal(status.scope(), status.member().name(), section));
     }
 
-    /// Has this member, and the others, try every route again.
+    /// Records a reload, after which this member and the others test every route again.
     public void reloaded() {
         configuredAt = node.time().wall();
         changed();
     }
 
-    /// Returns what this member, as a standby, has found about its upstream and the archive. A
-    /// stream outlives a change of the password or the access rules, so that would show only in a
-    /// failover.
+    /// Returns the problems that this standby has found with its upstream and the WAL archive. An
+    /// open replication connection survives a change of the password or the access rules, so a
+    /// refused login would otherwise show only in a failover.
     public List<Finding> findings() {
         HaStatus status = node.status();
         MemberName upstream = PeerRehearsal.streamsFrom(status);

@@ -8,18 +8,21 @@ import java.util.List;
 
 /// Decides when one route to one member is tried, and which result is published.
 final class Trial {
-    /// The status also shows whether the other member has changed.
+    /// The interval of status requests. It is short, because the status also shows whether the
+    /// other member has changed.
     static final Duration STATUS_INTERVAL = Duration.ofSeconds(15);
 
     private static final Duration INTERVAL = Duration.ofMinutes(5);
 
-    /// A member that restarts, or a busy host, fails one attempt.
+    /// How long a failure other than a refusal must last before it is published. A restarting
+    /// member or a busy host can fail a single attempt.
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     private static final Duration STATUS_RETRY = Duration.ofSeconds(2);
     private static final Duration RETRY_MAX = Duration.ofSeconds(10);
 
-    /// Repeated refusals can make fail2ban block this host. A [RefusedPassword] is not sent again.
+    /// The delays after refused logins. They are long, because repeated refusals can make fail2ban
+    /// block this host. A [RefusedPassword] is not sent again at all.
     private static final List<Duration> AFTER_REFUSED_LOGIN =
             List.of(Duration.ofMinutes(2), Duration.ofMinutes(15), Duration.ofHours(1));
 
@@ -49,7 +52,7 @@ final class Trial {
         return published;
     }
 
-    /// Returns the result, and for which configuration of the other member it holds.
+    /// Returns the published result, and the configuration of the other member that it applies to.
     synchronized Rehearsed result() {
         return new Rehearsed(
                 published, tried.configuredAt().isEmpty() ? null : tried.configuredAt());
@@ -61,7 +64,7 @@ final class Trial {
                 || (!current.equals(tried) && !isRefusedLogin(published));
     }
 
-    /// Returns how long the result holds if nothing changes; negative if it is overdue.
+    /// Returns the time until the next attempt if nothing changes; negative if it is overdue.
     synchronized long nanosUntilDue(long now) {
         return dueNanos - now;
     }
@@ -75,7 +78,7 @@ final class Trial {
             failures = 0;
         }
         if (route == Route.STATUS && !current.state().equals(tried.state()) && failures > 0) {
-            // The member is back, and has yet to fail again.
+            // The member's state has changed, so its earlier failures no longer apply.
             failures = 0;
             published = Rehearsal.PENDING;
         }

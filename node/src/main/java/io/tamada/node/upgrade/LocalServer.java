@@ -26,9 +26,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Holds the manager of the local server. A manager remembers much about its data, so other data
-/// gets a new one. There is none while the data is being replaced: it would write to a directory
-/// that is being moved, and take the servers of `pg_upgrade` for its own.
+/// Holds the manager of the local server. A manager caches much about its data directory, so a
+/// replaced directory gets a new manager. There is no manager while a major upgrade replaces the
+/// data: it would write to a directory that is being moved, and mistake the servers of `pg_upgrade`
+/// for its own.
 public final class LocalServer {
     private final Supplier<PostgresManager> managers;
 
@@ -45,17 +46,17 @@ public final class LocalServer {
 
     /// Starts without a manager.
     ///
-    /// @param managers creates one with the programs that the data needs now
+    /// @param managers creates a manager with the executables for the current data directory
     public LocalServer(Supplier<PostgresManager> managers) {
         this.managers = managers;
     }
 
-    /// Returns null while the data is being replaced.
+    /// Returns the manager; null while the data is being replaced.
     public @Nullable PostgresManager manager() {
         return manager;
     }
 
-    /// Manages the data that is in place now.
+    /// Creates a manager for the current data directory, and closes the previous one.
     public PostgresManager attach() {
         PostgresManager next = managers.get();
         Subscription _ = next.onChange(() -> listeners.forEach(Runnable::run));
@@ -89,7 +90,7 @@ public final class LocalServer {
         TaskResult run() throws IOException, SQLException, InterruptedException;
     }
 
-    /// Closes the manager, and lets no probe attach another until the step has ended.
+    /// Runs a step without a manager. No probe can attach a new manager until the step has ended.
     TaskResult withoutManager(Replacement step)
             throws IOException, SQLException, InterruptedException {
         replacing.lockInterruptibly();
@@ -101,8 +102,9 @@ public final class LocalServer {
         }
     }
 
-    /// Returns what gives whole data a manager before a probe, also after an operator has completed
-    /// an interrupted step, and keeps that manager open during the probe.
+    /// Returns a listener that attaches a manager before a probe if the data directory is complete,
+    /// and keeps the manager open during the probe. This also covers an interrupted step that an
+    /// operator has completed.
     public ServerListener listener(LocalUpgrade disk) {
         return new ServerListener() {
             @Override
@@ -132,7 +134,8 @@ public final class LocalServer {
         }
     }
 
-    /// Whether the data directory may be probed. If that is unknown, a server must still be fenced.
+    /// Whether the data directory is complete and may be probed. It is true if the stage cannot be
+    /// read, because a running server must still be fenced.
     private static boolean isWhole(LocalUpgrade disk) {
         try {
             return disk.stage().isWhole();
@@ -154,7 +157,7 @@ public final class LocalServer {
         }
     }
 
-    /// Has a running server read its configuration files again.
+    /// Makes a running server reload its configuration files.
     public void readFilesAgain() {
         PostgresManager now = manager;
         if (now != null) {
@@ -185,7 +188,8 @@ public final class LocalServer {
         };
     }
 
-    /// The data directory while no server that clients can reach runs on it.
+    /// The control that is used while there is no manager. It reports a stopped server, because no
+    /// server that clients can reach runs on the data.
     private static final class Detached implements PostgresControl {
         private static final String WHY = "a major upgrade is replacing the data";
 

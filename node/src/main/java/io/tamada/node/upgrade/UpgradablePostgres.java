@@ -28,13 +28,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Adds the steps of a major upgrade to the engine's control.
+/// Adds the steps of a major upgrade to the HA engine's control of PostgreSQL.
 public final class UpgradablePostgres extends RelayedPostgres implements UpgradeControl {
     private static final System.Logger LOG = System.getLogger(UpgradablePostgres.class.getName());
     private final LocalServer server;
     private final LocalUpgrade disk;
 
-    /// Wraps a control that leads to `server`.
+    /// Wraps a control that delegates to `server`.
     public UpgradablePostgres(PostgresControl control, LocalServer server, LocalUpgrade disk) {
         super(control);
         this.server = server;
@@ -67,7 +67,8 @@ public final class UpgradablePostgres extends RelayedPostgres implements Upgrade
         } catch (InterruptedException e) {
             return new TaskResult.Cancelled();
         } catch (SQLException e) {
-            // Connection failures, a lack of resources and shutdowns pass.
+            // Connection failures, insufficient resources and shutdowns are temporary, so the step
+            // can be retried.
             return new TaskResult.Failed(
                     Errors.text(e),
                     String.valueOf(e.getSQLState()).matches("(08(?!004)|53|57).*")
@@ -153,7 +154,7 @@ public final class UpgradablePostgres extends RelayedPostgres implements Upgrade
         return disk.checking();
     }
 
-    /// Returns the data with which this member could take over.
+    /// Returns which data this member has for taking over as the leader during an upgrade.
     public DataOffer offer(HaStatus status) throws InterruptedException {
         UpgradeRecord record =
                 UpgradeCodec.decode(Objects.requireNonNullElse(status.view(), ClusterView.EMPTY));
