@@ -39,7 +39,8 @@ final class AgentHost implements NodeHost, AutoCloseable {
         }
     }
 
-    /// Reports readiness. Any earlier, a reload could not report its result.
+    /// Tells systemd that the agent is ready. This waits until the node has started, because an
+    /// earlier reload could not report its result.
     void started() {
         started = true;
         ready();

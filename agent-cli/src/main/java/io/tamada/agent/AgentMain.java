@@ -50,11 +50,13 @@ public final class AgentMain {
     private final Map<String, String> environment;
     private final BiPredicate<Consumer<String>, Runnable> signals;
 
-    /// Creates a program that leaves the signals of this JVM alone.
+    /// Creates a program that installs no signal handlers.
     AgentMain(PrintStream out, PrintStream err, Map<String, String> environment) {
         this(out, err, environment, (_, _) -> true);
     }
 
+    /// Creates a program.
+    ///
     /// @param signals installs handlers like [Signals#handle]
     private AgentMain(
             PrintStream out,
@@ -71,8 +73,8 @@ public final class AgentMain {
         ProcessName.adopt();
         NameCache.shorten();
         HeapTrimmer.start();
-        // By default Java starts programs through a helper, which an update of Java replaces with
-        // one that rejects this JVM.
+        // By default Java starts programs through jspawnhelper. An update of Java replaces that
+        // helper with one that rejects the running JVM.
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
         var _ = AdjacentBackends.install();
         // The launcher replaces LC_ALL for the JVM alone; initdb and callbacks get the original.
@@ -132,7 +134,8 @@ public final class AgentMain {
         };
     }
 
-    /// The agent needs POSIX signals and file modes.
+    /// Prints an error and returns true on Windows, because the agent needs POSIX signals and file
+    /// modes.
     boolean refusesSystem(String system) {
         if (!system.startsWith("Windows")) {
             return false;

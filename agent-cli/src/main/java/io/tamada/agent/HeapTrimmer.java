@@ -3,11 +3,13 @@ package io.tamada.agent;
 import io.tamada.ha.port.PlatformThreads;
 import java.time.Duration;
 
-/// Keeps the heap near what the agent needs. The launcher's limit has room for the largest dynamic
-/// configuration, and the serial collector would fill that room with garbage before it collects.
+/// Runs the garbage collector when the heap has grown, to keep the agent's memory use low. The
+/// launcher's heap limit allows for the largest dynamic configuration, and the serial collector
+/// would fill all of it before it collects.
 final class HeapTrimmer {
 
-    /// Several times the live data of an ordinary agent.
+    /// The heap use that triggers a collection. It is several times the live data of an ordinary
+    /// agent.
     private static final long ORDINARY_BYTES = 48 << 20;
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);

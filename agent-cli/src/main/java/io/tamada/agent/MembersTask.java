@@ -30,11 +30,13 @@ import org.jspecify.annotations.Nullable;
 /// Implements `--generate-members` and `--renew-certificates`.
 record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
 
+    /// The arguments of `--generate-members`.
+    ///
     /// @param hosts each as `[NAME=]ADDRESS`
-    /// @param scope null for that of the sample
+    /// @param scope null for the scope of the sample
     /// @param join the configuration of an existing member; null for a new cluster
     /// @param tls whether to write certificates too; null to do so unless the hosts join a cluster
-    ///   without TLS
+    ///     without TLS
     record Request(
             Path directory,
             List<String> hosts,
@@ -138,7 +140,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
         String dcs = dcs(member);
         Map<String, ConfigDocument> joining = MemberFiles.joining(member, dcs, hosts);
         for (String name : namesIn(request.directory(), member)) {
-            // A file that would be overwritten has its own error.
+            // A host with the same name is reported later, because its file already exists.
             hosts.stream()
                     .filter(host -> !host.name().equals(name))
                     .forEach(host -> host.requireOtherSlotThan(name));
@@ -181,8 +183,8 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
         MemberFiles.missingRules(member, hosts).forEach(rule -> warn(advice + rule));
     }
 
-    /// Returns the member's CA files that are installed beside its configuration. Any other path
-    /// may be meant for another host, and belong to another cluster here.
+    /// Returns the member's CA files that are in the directory of its configuration. Any other path
+    /// may be meant for another host, and could belong to another cluster on this one.
     private static List<Path> trusted(Path file, ConfigDocument member, String dcs) {
         Path installed = file.toAbsolutePath().normalize();
         return TlsSettings.authorities(member, dcs).stream()
@@ -259,7 +261,8 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                                         + providers.sections()));
     }
 
-    /// Writes all files or none, because those of two runs have different passwords and CAs.
+    /// Writes all files or none, because files from two runs would have different passwords and
+    /// CAs.
     private void write(Path directory, Map<String, String> files) throws IOException {
         DurableFiles.createDirectories(directory);
         List<Path> written = new ArrayList<>();

@@ -135,7 +135,7 @@ record Options(
                     "doctor",
                     Task.DOCTOR);
 
-    /// The options that take a value.
+    /// The options that take a value, each with an example for error messages.
     private static final Map<String, String> EXAMPLES =
             Map.of(
                     "--dsn",

@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Tells `libexec/reload.sh`, which systemd runs, how a reload has ended. A signal has no reply.
+/// Writes the result of a reload to a file for `libexec/reload.sh`, which systemd runs. The script
+/// requests the reload with a signal, which has no reply.
 ///
 /// @param file null unless the agent runs as a service with a runtime directory
 record ReloadResult(@Nullable Path file) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the program says and how it ends, for everything that ends before anything is started.
+/// The output and exit codes of the `tamada` command, in the cases that end before a node is started.
 class AgentMainTest {
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();

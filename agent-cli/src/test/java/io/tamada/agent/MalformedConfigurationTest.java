@@ -16,8 +16,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Valid configurations with a few slips of the fingers in them: whatever comes of it, no stack
-/// trace is shown, everything that is said has a place, and no password is in it.
+/// Adds random typos to valid configurations. The output must have a location for every message, and must contain no stack trace and no password.
 class MalformedConfigurationTest {
 
     private static final int FILES = 260;

@@ -9,7 +9,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 
-/// A service manager's end: a bound unix datagram socket, of which Java itself has none.
+/// The service manager's side of `NOTIFY_SOCKET`: a bound Unix datagram socket, which Java does not provide.
 final class NotifySocket implements AutoCloseable {
 
     private static final int AF_UNIX = 1;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What systemd hears of, on a real datagram socket.
+/// The messages that systemd receives, on a real datagram socket.
 class SystemdNotifierTest {
 
     @TempDir private Path directory;

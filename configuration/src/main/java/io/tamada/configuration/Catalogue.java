@@ -59,7 +59,7 @@ public final class Catalogue {
         new TreeMap<>(stores)
                 .forEach(
                         (section, described) -> all.addAll(BackendSettings.of(section, described)));
-        // A backend may have a setting of that name already, and then reads the file itself.
+        // A backend that defines its own `_file` setting for a secret reads that file itself.
         List<String> names = all.stream().map(Setting::name).toList();
         Predicate<Setting> hasFile = each -> each.secret() && !names.contains(each.file().name());
         secretsWithFiles = all.stream().filter(hasFile).toList();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// configured.
 final class CrossChecks {
 
-    /// The placeholder up to 0.3.0, with which members may be running.
+    /// The password in the sample files up to release 0.3.0. Running members may still use it.
     static final String SAMPLE_PASSWORD = "change-me";
 
     static final String UNFILLED = "#FIXME";
@@ -89,7 +89,8 @@ final class CrossChecks {
         }
     }
 
-    /// The DCS keys that name a member are read without the white space around the name.
+    /// Refuses the reserved name, and a name with surrounding white space, which is stripped when
+    /// the name is read from a DCS key.
     private void memberName() {
         String name = text("name");
         if (name != null && !name.equals(name.strip())) {
@@ -106,8 +107,9 @@ final class CrossChecks {
         }
     }
 
-    /// PostgreSQL truncates a standby's name and replaces its non-ASCII characters. The DCS stores
-    /// the names of synchronous standbys as a comma-separated list.
+    /// Warns about a name that a synchronous standby cannot have. PostgreSQL truncates a standby's
+    /// name and replaces its non-ASCII characters, and the DCS stores the names of synchronous
+    /// standbys as a comma-separated list.
     private void standbyName() {
         String name = text("name");
         if (name != null && !SYNCHRONOUS.matcher(name).matches()) {
@@ -171,9 +173,10 @@ final class CrossChecks {
         }
     }
 
-    /// libpq's programs and a standby get their login from a password file, which has one line for
-    /// each login and no way to write a line break. The agent's own connections do not, so a
-    /// running cluster may depend on such a password, and its members must start.
+    /// Reports a user name or password with a line break. Standbys and programs such as `pg_rewind`
+    /// read it from a password file, which cannot contain one. The agent's own connections do not
+    /// use that file, so a running cluster may have such a password, and the finding must not
+    /// prevent a start.
     private void logins() {
         for (String user : PostgresSettingsList.USERS) {
             for (String key : List.of("username", "password")) {
@@ -202,7 +205,8 @@ final class CrossChecks {
             problem =
                     "no client certificate is trusted, so every request that requires one is rejected; set restapi.cafile";
         } else if (mode.equalsIgnoreCase("required") && text("ctl", "certfile") == null) {
-            // There may be no other member, or they may have another setting.
+            // This is only a warning, because there may be no other member, or the others may have
+            // another setting.
             findings.notice(
                     place("restapi", "verify_client"),
                     "restapi.verify_client",
@@ -213,8 +217,8 @@ final class CrossChecks {
         }
     }
 
-    /// Without one of these settings, the cluster would silently bootstrap as an independent
-    /// cluster.
+    /// Checks that `standby_cluster` names a replication source. Without one, the cluster would
+    /// silently bootstrap as an independent cluster.
     private void standbyCluster() {
         ConfigDocument standby = local.document().section("bootstrap", "dcs", "standby_cluster");
         boolean active =
@@ -229,8 +233,8 @@ final class CrossChecks {
         }
     }
 
-    /// Without its group, a member would use other DCS keys than its peers, and could be elected as
-    /// a second primary.
+    /// Refuses an invalid `citus` section. Without its group, a member would use other DCS keys
+    /// than its peers, and could be elected as a second primary.
     private void citus() {
         ConfigDocument citus = local.document().section("citus");
         boolean reported =

@@ -1,7 +1,7 @@
 package io.tamada.configuration;
 
-/// An error or a warning at a place in a configuration file, as a compiler gives them. Its severity
-/// decides whether the agent starts.
+/// An error or a warning with its location in a configuration file, like a compiler's message. Its
+/// severity decides whether the agent starts.
 ///
 /// @param place the source location
 /// @param path the setting name; empty if the finding is not about one setting

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What is wrong with a dynamic configuration, as far as that can be told without PostgreSQL. Each
-/// message begins with the setting's name.
+/// The problems of a dynamic configuration that can be found without PostgreSQL. Each message
+/// begins with the setting's name.
 ///
 /// @param problems invalid values, and keys that look like a misspelled setting
 /// @param notes other unknown keys, and values that are adjusted or have no effect
@@ -62,7 +62,8 @@ public record DynamicReview(List<String> problems, List<String> notes) {
                 .toList();
     }
 
-    /// A member's local configuration can name a method that is defined here.
+    /// Returns the keys that look like definitions of replica creation methods. They are not
+    /// unknown keys, because a member's local configuration can refer to them.
     private static List<String> replicaMethods(ConfigDocument stored) {
         return stored.section("postgresql").root().entrySet().stream()
                 .filter(entry ->
@@ -72,9 +73,11 @@ public record DynamicReview(List<String> problems, List<String> notes) {
                 .toList();
     }
 
+    /// Finds unknown and misplaced keys.
     /// @param methods the names of replica creation methods besides those that the document lists
     private static List<Diagnostic> checkKeys(ConfigDocument document, List<String> methods) {
-        // The validator knows the dynamic configuration by its place in the local file.
+        // The validator expects the dynamic configuration under bootstrap.dcs, as in the local
+        // file.
         ConfigDocument placed =
                 ConfigDocument.of(
                         Map.of(
@@ -91,7 +94,7 @@ public record DynamicReview(List<String> problems, List<String> notes) {
         return keys.all();
     }
 
-    /// Checks the types of the values about which the cluster's own parser says nothing.
+    /// Checks the types of the values for which `ClusterSettings` reports no problem.
     private static void checkOtherValues(ConfigDocument document, Interpreter.Report report) {
         Set<String> said = ClusterSettings.problemsBySetting(document).keySet();
         Interpreter.Report unsaid =

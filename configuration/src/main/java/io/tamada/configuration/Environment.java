@@ -45,8 +45,8 @@ public final class Environment {
                     "LOG_DATEFMT", "LOG_DATEFORMAT",
                     "POSTGRESQL_BIN_IS_READY", "POSTGRESQL_BIN_PG_ISREADY");
 
-    /// The file's value must not replace these, because they restrict access or choose the DCS
-    /// keys.
+    /// The settings whose invalid variables are errors. Falling back to the file's value would be
+    /// unsafe, because they restrict access or select the DCS keys.
     private static final Set<String> NEVER_IGNORED =
             Set.of(
                     "citus.group",
@@ -132,8 +132,8 @@ public final class Environment {
         return new PlacedDocument(Place.of("the environment"), ConfigDocument.of(root), spots);
     }
 
-    /// Another scope, path or login than the intended one could do harm, but not another format of
-    /// the log.
+    /// Reports a variable that is not valid in the locale's encoding. This is an error, because a
+    /// wrong scope, path or login could do harm. A variable of the `log` section is only ignored.
     private static void garbled(String variable, Setting setting, Findings findings) {
         if (setting.name().startsWith("log.")) {
             findings.invalid(Place.variable(variable), "", Input.GARBLED + IGNORED);
@@ -142,8 +142,9 @@ public final class Environment {
         }
     }
 
-    /// A Kubernetes Service named `patroni-etcd` also produces
-    /// `PATRONI_ETCD_PORT=tcp://10.0.0.1:2379`, which has the name of a setting.
+    /// Whether a variable with this prefix was set by the user. A Kubernetes Service named
+    /// `patroni-etcd` also produces `PATRONI_ETCD_PORT=tcp://10.0.0.1:2379`, which has the name of
+    /// a setting.
     private static boolean isGiven(String prefix, String variable, String text) {
         return variable.startsWith(prefix)
                 && !text.isEmpty()
@@ -172,7 +173,7 @@ public final class Environment {
                 });
     }
 
-    /// Names each variable that has one of the prefixes, but no meaning.
+    /// Warns about each unknown variable that has one of the prefixes.
     void warnAboutUnknown(Findings findings) {
         for (String prefix : PREFIXES) {
             variables.forEach((variable, text) -> {
@@ -195,7 +196,8 @@ public final class Environment {
         }
     }
 
-    /// Patroni ignores a variable that it cannot convert, so the file's value stays in force.
+    /// Converts a variable; returns null if it is invalid. Patroni ignores such a variable, so that
+    /// the file's value stays in effect.
     private @Nullable Object usable(
             String variable, Setting setting, String text, Findings findings) {
         if (strict || NEVER_IGNORED.contains(setting.name())) {
@@ -269,7 +271,8 @@ public final class Environment {
         return value;
     }
 
-    /// A DCS user name and password alone do not select that DCS. They apply if a file selects it.
+    /// Removes a DCS section that has only a user name and password, unless the file has that
+    /// section too. Credentials alone do not select a DCS.
     private void dropCredentialsAlone(Map<String, @Nullable Object> root, ConfigDocument under) {
         for (String section : List.copyOf(new ArrayList<>(root.keySet()))) {
             if (catalogue.stores().contains(section)

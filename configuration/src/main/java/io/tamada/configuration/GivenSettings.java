@@ -5,7 +5,7 @@ import java.util.List;
 
 /// Settings that have not been validated against the catalogue.
 ///
-/// @param findings errors that occurred while interpreted them
+/// @param findings the errors that occurred while they were read
 public record GivenSettings(ConfigDocument document, List<Diagnostic> findings) {
 
     public GivenSettings {

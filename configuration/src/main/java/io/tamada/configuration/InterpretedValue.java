@@ -188,7 +188,8 @@ record InterpretedValue(@Nullable Object value, @Nullable Severity severity, Str
                 && !Values.bool(value).orElse(true);
     }
 
-    /// Ignoring one of these would leave the REST API, or requests to it, without a password.
+    /// Whether the setting is a REST API credential. Ignoring one would leave the REST API, or
+    /// requests to it, without a password.
     private static boolean isRestCredential(Setting setting) {
         return setting.name().matches("(restapi|ctl)\\.authentication\\..*");
     }

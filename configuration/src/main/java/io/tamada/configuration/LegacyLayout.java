@@ -54,7 +54,7 @@ final class LegacyLayout {
         }
         if (at(given, REWIND_USER.from()) instanceof Map<?, ?> user
                 && at(result, SUPERUSER.to()) == null) {
-            // pg_rewind needed a superuser when this layout was current.
+            // pg_rewind needed a superuser when this layout was in use.
             ConfigDocument both = result.document().patched(tree(SUPERUSER.to(), user));
             result = new PlacedDocument(result.source(), both, result.spots());
         }

@@ -218,9 +218,9 @@ public final class LocalConfiguration {
         return document().at("bootstrap") instanceof Map<?, ?> || citusGroup() != null;
     }
 
-    /// Returns the initial dynamic configuration of a new cluster. It is synchronous unless the
-    /// file chooses otherwise. The mode is written out, because an absent key means off, for
-    /// Patroni and for every existing cluster.
+    /// Returns the initial dynamic configuration of a new cluster. It turns on synchronous mode
+    /// unless the file chooses otherwise. `synchronous_mode` is set explicitly, because an absent
+    /// key means off, for Patroni and for every existing cluster.
     public ConfigDocument firstDynamic() {
         ConfigDocument first = document().section("bootstrap", "dcs");
         String mode = DynamicKeys.SYNCHRONOUS_MODE.name();

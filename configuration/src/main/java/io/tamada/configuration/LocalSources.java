@@ -80,7 +80,8 @@ final class LocalSources {
         return overridden(written, overrides.get().root(), findings);
     }
 
-    /// A secret from code also replaces the name of that secret's file, and the reverse.
+    /// Overrides a document with the application's values. A secret, such as `password`, also
+    /// replaces the setting for its file, `password_file`, and the reverse.
     private static PlacedDocument overridden(
             PlacedDocument base, Map<String, ?> values, Findings findings) {
         if (values.isEmpty()) {
@@ -101,7 +102,7 @@ final class LocalSources {
             String other =
                     name.endsWith("_file") ? name.replaceFirst("_file$", "") : name + "_file";
             if (!patch.containsKey(other)) {
-                // PostgreSQL's parameters have no second form.
+                // In PostgreSQL's parameters, a name that ends in _file is a separate parameter.
                 boolean nested = !name.equals("parameters");
                 rest.put(
                         name,
@@ -142,8 +143,8 @@ final class LocalSources {
                 : environment(findings);
     }
 
-    /// The settings are read as YAML, so that they mean what they would in a file. The lines of
-    /// that text are dropped, because nobody can see it.
+    /// Converts the application's settings to YAML and parses that, so that they mean what they
+    /// would in a file. Line numbers are dropped, because the user never sees that text.
     private static PlacedDocument fromCode(Map<String, ?> settings, Findings findings) {
         Place whole = Place.of("settings");
         String text;

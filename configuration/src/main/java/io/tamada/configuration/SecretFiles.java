@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Replaces each setting that names the file of a secret, such as `password_file`, by the secret.
+/// Replaces each setting that names the file of a secret, such as `password_file`, with the secret.
 /// No other code sees the difference between the two forms.
 ///
-/// Only the paths of local settings are looked at. A path in `bootstrap.dcs` or in the DCS is never
-/// opened: whoever can write there could otherwise make a member send any file as a password.
+/// Only local settings are resolved. A path in `bootstrap.dcs` or in the DCS is never opened,
+/// because anyone who can write there could otherwise make a member send any file as a password.
 final class SecretFiles {
 
     private SecretFiles() {}

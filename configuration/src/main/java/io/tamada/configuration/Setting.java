@@ -99,7 +99,7 @@ public record Setting(
         };
     }
 
-    /// For a text that has a form of its own, such as a path.
+    /// Declares a text setting with a more specific type, such as a path.
     static Setting local(Key.Text key, ValueType type) {
         return declared(key, type, key.defaultValue());
     }

@@ -91,7 +91,8 @@ final class Validator {
         }
     }
 
-    /// The names of slots are the user's, but their attributes are not.
+    /// Checks the attributes of permanent and ignored slots. The slot names are user-defined, but
+    /// their attributes are not.
     private void slots(String setting, Object value, List<String> path) {
         if (SLOT_SETTINGS.contains(setting) && value instanceof Map<?, ?> slots) {
             slots.forEach(
@@ -165,8 +166,9 @@ final class Validator {
         return !unused && local.document().at(setting.path().toArray(String[]::new)) == null;
     }
 
-    /// Returns the name of the section that this mapping would be at another indentation: further
-    /// out, or within a section beside it. A user's own data does not have that section's keys.
+    /// Returns the name of the section that this mapping would be with the correct indentation:
+    /// further out, or inside a sibling section. The mapping must contain a key of that section, so
+    /// that a user's own data does not match.
     private Optional<String> misindented(String key, @Nullable Object value, List<String> path) {
         if (!(value instanceof Map<?, ?> given)) {
             return Optional.empty();
@@ -193,8 +195,9 @@ final class Validator {
         return Stream.concat(path.stream(), Stream.of(key)).toList();
     }
 
-    /// A mistyped line can turn a secret into a key: `password:abc` into one that is not plain, and
-    /// `{password: ab,cd}` into one without a value. Such a key is known by its line only.
+    /// Returns the name of an unknown key for a message, and omits the key if it may contain a
+    /// secret. A mistyped line can turn a secret into a key, as in `password:abc` or `{password:
+    /// ab,cd}`. Such a key is identified only by its line.
     private String shownName(Branch branch, @Nullable Object value, List<String> path) {
         String key = path.getLast();
         boolean near = NearestName.of(key, branch.children.keySet()).isPresent();

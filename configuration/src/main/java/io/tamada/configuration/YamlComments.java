@@ -28,7 +28,7 @@ import org.yaml.snakeyaml.tokens.Token;
 /// text lacks that key. The comment of a list item that has changed goes above the list.
 final class YamlComments {
 
-    /// After each of YAML's line breaks.
+    /// Matches the position after each of YAML's line breaks.
     private static final String LINE_END = "(?<=[\\n\\x{85}\\x{2028}\\x{2029}])";
 
     /// A key or a list item.
@@ -47,6 +47,8 @@ final class YamlComments {
 
     private YamlComments() {}
 
+    /// Returns the target with the comments of the source.
+    ///
     /// @param target in block style, without comments
     /// @throws org.yaml.snakeyaml.error.YAMLException if a text is not YAML
     static String copy(String source, String target) {

@@ -24,8 +24,9 @@ public final class YamlWriter {
         return dump(value, DumperOptions.FlowStyle.BLOCK);
     }
 
-    /// Like [#block], with the comments of the text that the value was derived from. Those of a key
-    /// that the value lacks are left out, and all of them if the text is not YAML.
+    /// Like [#block], but keeps the comments of the text that the value was derived from. The
+    /// comments of a key that the value lacks are omitted. If the text is not YAML, all comments
+    /// are omitted.
     public static String commented(@Nullable Object value, String original) {
         String plain = block(value);
         try {
@@ -72,7 +73,8 @@ public final class YamlWriter {
                                             .replaceFirst("inf|nan", ".$0")));
         }
 
-        /// The emitter then quotes a text with several lines.
+        /// Requests the plain style, so that the emitter quotes a multi-line string instead of
+        /// writing a block scalar.
         @Override
         protected Node representScalar(Tag tag, String value, DumperOptions.ScalarStyle style) {
             return super.representScalar(tag, value, DumperOptions.ScalarStyle.PLAIN);

@@ -5,7 +5,7 @@ import io.tamada.testkit.internal.ShelfConfiguration;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// Readings of configurations.
+/// Helpers that read configurations for the tests.
 final class Configurations {
 
     private Configurations() {}

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// What is said of a change of the dynamic configuration before any member has seen it.
+/// The findings about a change of the dynamic configuration, before any member has seen it.
 class DynamicReviewTest {
 
     private static ConfigDocument yaml(String text) {

@@ -201,8 +201,8 @@ public final class TamadaNode implements AutoCloseable {
     }
 
     /// Returns a stage that completes with the exit code of `tamada` when the node has terminated.
-    /// The code is 0 after a shutdown, 1 after [#detach()] or if the node refuses to run, and 4
-    /// after an internal error.
+    /// The code is 0 after a shutdown, 1 after [#detach()] or if the node refuses to run, 4 after
+    /// an internal error, and 6 after a shutdown that has left WAL unarchived.
     public CompletionStage<Integer> termination() {
         return running.ended().minimalCompletionStage();
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the doctor finds at servers that run: this member's own, and the leader's.
+/// The doctor's findings about running servers: this member's and the leader's.
 @Tag("integration")
 class DoctorServerTest {
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Faults are seeded one at a time into a set-up with which nothing is wrong; each has to be named.
+/// Introduces one fault at a time into a correct setup. The doctor must report each.
 class DoctorTest {
 
     @TempDir private Path directory;

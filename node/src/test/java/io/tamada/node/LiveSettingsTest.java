@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a configuration says of its member to the engine, which publishes it.
+/// The member settings that a configuration gives to the HA engine, which publishes them.
 class LiveSettingsTest {
 
     @TempDir private Path directory;

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 
-/// A machine with a configuration with which nothing is wrong, until a test makes it so.
+/// A host with a correct configuration, into which a test introduces a fault.
 final class Practice implements Machine {
 
     static final String SYSTEM_ID = "7300000000000000001";

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An agent whose configuration changes while it runs, without a store and without data.
+/// Reloads the configuration of a running agent that has no DCS and no data.
 class ReloadTest {
 
     private static final String GUARDED = "  authentication: {username: u, password: p}\n";

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Validation and the server's manager know the same of the parameters that all members share.
+/// The validation and the server's manager agree on the parameters that must be the same on all members.
 class SharedParametersTest {
 
     private static final List<String> VALUES =

@@ -18,9 +18,9 @@ import io.tamada.testkit.internal.InMemoryStore;
 import io.tamada.testkit.internal.ManualTime;
 import java.time.Duration;
 
-/// A store that can only be looked at: whoever writes to it fails.
+/// A read-only DCS: every write fails.
 ///
-/// @param latency how long a look takes
+/// @param latency how long a read takes
 record ShownStore(ReadResult shown, ManualTime time, Duration latency)
         implements DistributedConfigStore {
 

@@ -16,7 +16,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
 
-/// A place for lines that hangs, as a full pipe does.
+/// The log queue with a sink that blocks, as a full pipe does.
 class QueueHandlerTest {
 
     private static final LogSettings SETTINGS =

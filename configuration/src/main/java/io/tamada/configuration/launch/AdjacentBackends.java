@@ -24,16 +24,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the backends of a program that was started with `java -jar`, which ignores the class path
-/// option.
+/// Finds the DCS backends in the directory of a program that was started with `java -jar`, which
+/// ignores the class path option.
 public final class AdjacentBackends {
 
     private static final String SERVICE = "META-INF/services/" + DcsProvider.class.getName();
 
     private AdjacentBackends() {}
 
-    /// Returns the class loader for backends, and makes it the context class loader, through which
-    /// their libraries find their own parts.
+    /// Returns the class loader for backends. It also becomes the context class loader, because the
+    /// backends' libraries load their own classes through that.
     public static ClassLoader install() {
         ClassLoader own = AdjacentBackends.class.getClassLoader();
         String classPath = onlyJar();
@@ -89,7 +89,7 @@ public final class AdjacentBackends {
         }
     }
 
-    /// Returns the users who can run code in this process anyway.
+    /// Returns the users whose jars are trusted, because they can already run code in this process.
     static Set<String> trustedOwners(Path program) throws IOException {
         return Set.copyOf(
                 List.of(
@@ -99,7 +99,8 @@ public final class AdjacentBackends {
                         Files.getOwner(Objects.requireNonNull(program.getParent())).getName()));
     }
 
-    /// In a directory such as `/tmp`, anybody can put a jar or a link beside the program.
+    /// Whether only trusted users can change a jar. In a directory such as `/tmp`, anybody can put
+    /// a jar or a link next to the program.
     static boolean isTrusted(Path jar, Set<String> owners) {
         try {
             PosixFileAttributes file = Files.readAttributes(jar, PosixFileAttributes.class);
@@ -113,8 +114,9 @@ public final class AdjacentBackends {
         }
     }
 
-    /// Returns the jars in the program's directory that register a backend, without Tamada's of
-    /// other releases. If the program's own libraries are there, those of the backends are too.
+    /// Returns the jars in the program's directory that register a backend, except Tamada's
+    /// backends of other releases. If the program's libraries are separate jars there, all jars are
+    /// returned, because the backends' libraries are among them.
     static List<Path> beside(Path program) throws IOException {
         Attributes own;
         try (JarFile jar = new JarFile(program.toFile())) {

@@ -30,7 +30,7 @@ public final class BackendJars {
 
     private BackendJars() {}
 
-    /// Says what to install for a configuration that none of the installed backends serves.
+    /// Returns a message that says which backend to install for the DCS section of a configuration.
     public static Optional<String> missingFor(ConfigDocument configuration) {
         return BY_SECTION.keySet().stream()
                 .sorted()
@@ -39,7 +39,7 @@ public final class BackendJars {
                 .map(section -> advice(section, "tamada-dcs-" + BY_SECTION.get(section)));
     }
 
-    /// Says what to install if there is no backend at all.
+    /// Returns the message for an installation without any backend.
     public static String missingAny() {
         return "no DCS backend is installed; " + remedy("tamada-dcs-NAME");
     }
@@ -56,7 +56,8 @@ public final class BackendJars {
                 .orElse(backend + "is not installed; " + remedy(artifact));
     }
 
-    /// The commands take a standalone jar, and an application that embeds Tamada a dependency.
+    /// Returns how to install a backend: as a standalone jar for the commands, or as a dependency
+    /// for an application that embeds Tamada.
     private static String remedy(String artifact) {
         boolean command =
                 Stream.of("io/tamada/agent/AgentMain.class", "io/tamada/ctl/CtlMain.class")

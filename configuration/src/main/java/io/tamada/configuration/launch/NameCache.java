@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The JVM's cache of host names. By default it keeps an address for 30 s and a failed lookup for
-/// 10 s, so a DCS that restarts at another address stays unreachable for longer than a lease.
+/// The JVM's DNS cache. By default it keeps an address for 30 s and a failed lookup for 10 s, so a
+/// DCS that restarts at another address stays unreachable for longer than a lease.
 public final class NameCache {
 
     private static final String FOUND = "networkaddress.cache.ttl";
@@ -20,8 +20,8 @@ public final class NameCache {
 
     private NameCache() {}
 
-    /// Keeps every result for one second, unless an option of this process says otherwise. For
-    /// programs that own their JVM; it has no effect after the first lookup.
+    /// Makes the JVM cache every result for one second, unless a system property sets another time.
+    /// It is for programs that own their JVM, and has no effect after the first lookup.
     public static void shorten() {
         Security.setProperty(FOUND, System.getProperty(FOUND_OPTION, "1"));
         Security.setProperty(FAILED, System.getProperty(FAILED_OPTION, "1"));

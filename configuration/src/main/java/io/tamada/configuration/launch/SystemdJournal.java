@@ -11,14 +11,17 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/// Marks lines with their priority for the journal, which otherwise files them all as `info`.
+/// Prefixes log lines with their priority for the systemd journal, which otherwise records them all
+/// as `info`.
 ///
-/// @param connected whether the lines go to the journal; they are left as they are otherwise
+/// @param connected whether the lines go to the journal; otherwise they are not changed
 public record SystemdJournal(boolean connected) {
-    /// For the standard error of this process.
+    /// The instance for the standard error of this process.
     public static final SystemdJournal STDERR = new SystemdJournal(hasStandardError());
 
-    /// The variable is inherited by processes whose output is redirected; see systemd.exec(5).
+    /// Whether standard error is connected to the journal. `JOURNAL_STREAM` is compared with the
+    /// open file, because processes whose output is redirected inherit the variable too; see
+    /// systemd.exec(5).
     private static boolean hasStandardError() {
         String stream = System.getenv("JOURNAL_STREAM");
         if (stream == null) {
@@ -39,7 +42,7 @@ public record SystemdJournal(boolean connected) {
                 : lines;
     }
 
-    /// See sd-daemon(3).
+    /// Returns the syslog priority of a level; see sd-daemon(3).
     private static int priority(int level) {
         if (level >= Level.SEVERE.intValue()) {
             return level > Level.SEVERE.intValue() ? 2 : 3;

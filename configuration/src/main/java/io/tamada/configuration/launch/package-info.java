@@ -1,4 +1,5 @@
-/// Finds the installed backends, and names a missing one. Internal.
+/// Process setup that the commands share: finding the DCS backends, the DNS cache, the process name
+/// and the systemd journal. Internal.
 @NullMarked
 package io.tamada.configuration.launch;
 

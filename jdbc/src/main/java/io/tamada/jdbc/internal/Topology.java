@@ -21,13 +21,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What is known about one cluster, and the decisions that follow from it: which member is the
-/// primary, which servers to try, and which have been deposed. It has no side effects, takes the
+/// The known state of one cluster, and the decisions that follow from it: which member is the
+/// primary, which servers to try, and which are former primaries. It has no side effects, takes the
 /// monotonic time as an argument, and is not thread-safe.
 final class Topology {
 
-    /// The age after which a report no longer counts. It is less than the shortest lease, so a
-    /// primary that stops responding is noticed before another member can be promoted.
+    /// The age after which a report is ignored. It is less than the shortest lease, so a primary
+    /// that stops responding is noticed before another member can be promoted.
     static final long FRESH = Duration.ofSeconds(2).toNanos();
 
     /// The member that was last confirmed as the primary.
@@ -43,13 +43,13 @@ final class Topology {
     private final Sites sites = new Sites();
     private final Map<MemberId, Member> members = new LinkedHashMap<>();
 
-    /// A report that is not believed is stored as a failure.
+    /// The last result of each endpoint. A rejected report is stored as a failure.
     private final Map<Endpoint, Answer> answers = new HashMap<>();
 
     /// The endpoints at which another cluster responds.
     private final Set<Endpoint> foreign = new HashSet<>();
 
-    // What has arrived before the identity was settled.
+    // The responses that have arrived before the cluster's identity was decided.
     private final Map<Endpoint, Answer> earlyAnswers = new LinkedHashMap<>();
     private final Map<Endpoint, List<Member>> earlyLists = new LinkedHashMap<>();
 
@@ -61,6 +61,8 @@ final class Topology {
     /// The leader according to a DCS watch. It does not expire, because a watch reports changes.
     private @Nullable Report watched;
 
+    /// Starts with only the configured addresses.
+    ///
     /// @param systemId as for [Identity]
     Topology(Set<Endpoint> seeds, List<Address> fallbackHosts, @Nullable String systemId) {
         this.seeds = seeds;
@@ -105,7 +107,8 @@ final class Topology {
         }
     }
 
-    /// Roles and timelines do not carry over to data with another system identifier.
+    /// Forgets the primary and all reports if the system identifier has changed, because roles and
+    /// timelines do not carry over to other data.
     private void forgetIfReplaced(@Nullable String formerId) {
         if (identity.isOther(formerId)) {
             primary = null;
@@ -115,10 +118,10 @@ final class Topology {
         }
     }
 
-    /// Decides which cluster is meant, if that is possible, and then judges what has arrived so
-    /// far.
+    /// Decides which cluster is meant, if that is possible, and then processes the responses that
+    /// have arrived so far.
     ///
-    /// @param patient whether more answers are worth waiting for
+    /// @param patient whether to keep waiting for more responses
     void settle(boolean patient, long now) {
         identity.settle(earlyAnswers, patient);
         if (identity.isSettled()) {
@@ -141,6 +144,7 @@ final class Topology {
         }
     }
 
+    /// Adds the state that a DCS watch has reported.
     /// @param leader the member that holds the leader key, if it runs as a primary
     void watched(
             String scope,
@@ -170,7 +174,8 @@ final class Topology {
         merge(scope, list, leader == null ? null : new MemberId(scope, leader), now);
     }
 
-    /// Judges a server after the login, because an address can change hands at any time.
+    /// Checks a server after the login, because its address can be reassigned to another server at
+    /// any time.
     ///
     /// @throws SQLException if it belongs to another cluster, or is a former primary
     Login identify(Candidate server, ServerFacts facts, long now) throws SQLException {
@@ -192,8 +197,9 @@ final class Topology {
         return new Login(server, facts, report == null ? null : report.started());
     }
 
-    /// Only the primary's list removes members of its scope: while there is none, a member without
-    /// an agent can be the one that accepts writes. The list of any other member can be outdated.
+    /// Merges a member list into the known members. Only the primary's list removes members of its
+    /// scope, because the list of any other member can be outdated. While there is no primary, the
+    /// server of a member whose agent is stopped can be the one that accepts writes.
     private void merge(String scope, List<Member> list, @Nullable MemberId author, long now) {
         Primary current = confirmed(now);
         boolean complete =
@@ -273,8 +279,10 @@ final class Topology {
         return leaders;
     }
 
-    /// No single sign is enough. A response can be delayed, a standby can be promoted by hand, and
-    /// an operator can return to an earlier timeline.
+    /// Whether a member's claim to be the primary replaces the known primary. The leader key, the
+    /// timeline and the time of the request are considered together, because each alone can
+    /// mislead: a response can be delayed, a standby can be promoted by hand, and an operator can
+    /// restore an earlier timeline.
     private boolean supersedes(Report claim, Primary former, long now) {
         boolean laterTimeline = claim.timeline() > former.timeline();
         boolean holdsKey = claim.role() == Role.LEADER;
@@ -309,7 +317,7 @@ final class Topology {
                         .orElse(null);
     }
 
-    /// The newest report that still counts.
+    /// Returns the newest valid report about a member, from its REST API or from the DCS watch.
     private @Nullable Report reportOf(MemberId id, long now) {
         Report polled = polled(id, now);
         return watched != null
@@ -319,7 +327,8 @@ final class Topology {
                 : polled;
     }
 
-    /// The same, from the member itself. It can have several endpoints, under other names.
+    /// Returns the newest valid report from a member's REST API. A member can be polled under
+    /// several host names.
     private @Nullable Report polled(MemberId id, long now) {
         Report newest = null;
         for (Map.Entry<Endpoint, Answer> entry : answers.entrySet()) {
@@ -346,7 +355,7 @@ final class Topology {
         return all;
     }
 
-    /// The primary, if it still reports that it leads.
+    /// Returns the primary if it still reports that it is the leader; otherwise null.
     @Nullable Primary confirmed(long now) {
         Report report = primary == null ? null : reportOf(primary.member(), now);
         return report != null && report.role().leads() ? primary : null;
@@ -357,7 +366,8 @@ final class Topology {
         return member == null ? null : member.postgres();
     }
 
-    /// Why it is not known which cluster the application means; null if nothing is in dispute.
+    /// Returns an error message if it is unclear which cluster the application means; otherwise
+    /// null.
     @Nullable String dispute(long now) {
         List<String> leading =
                 sites.isChosen()
@@ -374,10 +384,11 @@ final class Topology {
                 : identity.dispute();
     }
 
-    /// The servers to try, best first.
+    /// Returns the servers to try, best first.
     ///
     /// @param turn spreads connections over equally suitable servers
-    /// @param patient whether to offer only confirmed servers while first answers are outstanding
+    /// @param patient whether to offer only confirmed servers while the first responses are
+    ///     outstanding
     List<Candidate> candidates(Target target, int turn, boolean patient, long now) {
         boolean waits = patient && !heard.containsAll(endpoints());
         if (dispute(now) != null || (waits && !sites.isChosen() && hasSeveralScopes())) {
@@ -412,7 +423,8 @@ final class Topology {
         List<List<Candidate>> groups =
                 switch (target.kind()) {
                     case PRIMARY -> List.of(primaries);
-                    // A standby must not win only because its login is faster.
+                    // Offer no standby yet, so that it is not chosen only because its login is
+                    // faster.
                     case PREFER_PRIMARY ->
                             (waits || (patient && hasPrimary))
                                     ? List.of(primaries)
@@ -434,7 +446,8 @@ final class Topology {
                 > 1;
     }
 
-    /// Whether another cluster has the member's address, or its scope has gone its own way.
+    /// Whether another cluster responds at the member's address, or the member's scope has no known
+    /// replication link to that of the primary.
     private boolean isExcluded(MemberId id, long now) {
         Member member = members.get(id);
         return !isLinked(id.scope())
@@ -474,8 +487,8 @@ final class Topology {
                 .toList();
     }
 
-    /// A member whose agent is stopped is not listed. If all other servers use one port, its server
-    /// is expected on that port too.
+    /// Guesses the PostgreSQL addresses of unreachable seeds. A member whose agent is stopped is
+    /// not listed. If all other servers use one port, its server is expected on that port too.
     private List<Address> unlistedSeeds(Set<Address> published) {
         List<Integer> ports = published.stream().map(Address::port).distinct().toList();
         return ports.size() != 1
@@ -488,7 +501,7 @@ final class Topology {
                         .toList();
     }
 
-    /// Whether this is only the last known address of a member.
+    /// Whether another cluster may have this address now, because its member has no recent report.
     boolean mayBeForeign(Candidate server, long now) {
         return server.member() != null && reportOf(server.member(), now) == null;
     }
@@ -505,8 +518,9 @@ final class Topology {
                         .toList());
     }
 
-    /// Whether a session is known to be on the primary's server. A running server can get another
-    /// address or member name, and another server can get either one.
+    /// Whether a session is known to be on the primary's server. The address and the member name
+    /// can disagree, because a running server can get a new one, and another server can take over
+    /// the old one. The start time or the timeline then decides.
     boolean isOn(Primary current, Login login) {
         if (identity.isOther(login.facts().systemId())) {
             return false;
@@ -527,8 +541,9 @@ final class Topology {
         return timeline != 0 && current.timeline() != 0 && timeline != current.timeline();
     }
 
-    /// Whether another server is confirmed as the primary. An address that the cluster does not
-    /// publish may be an alias of the primary, so the timeline decides for it.
+    /// Whether a session's server has been replaced by another confirmed primary. An address that
+    /// the cluster does not publish may be an alias of the primary, so it is judged by its
+    /// timeline.
     boolean isDeposed(Login login, long now) {
         Primary current = confirmed(now);
         return current != null
@@ -538,7 +553,8 @@ final class Topology {
                         || isOnOtherTimeline(current, login));
     }
 
-    /// Whether a standby has been left behind, or reports that it should not get read traffic.
+    /// Whether a standby no longer belongs to the cluster, or reports that it should not get read
+    /// traffic.
     boolean refusesReads(Login login, long maxLag, long now) {
         MemberId id = login.server().member();
         Report report = id == null ? null : reportOf(id, now);

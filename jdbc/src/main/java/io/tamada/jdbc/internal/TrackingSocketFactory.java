@@ -44,7 +44,8 @@ public final class TrackingSocketFactory extends SocketFactory {
         }
     }
 
-    /// An application server can load pgjdbc in a parent class loader.
+    /// Whether pgjdbc can load this class. It cannot if an application server loads pgjdbc in a
+    /// parent class loader.
     private static boolean isVisibleToPgjdbc() {
         Class<?> own = TrackingSocketFactory.class;
         try {

@@ -19,7 +19,8 @@ final class TrustedHosts {
         seedsUseTls = !seeds.isEmpty() && seeds.stream().allMatch(Endpoint::https);
     }
 
-    /// TLS proves nothing about an endpoint that was itself learned without it.
+    /// Trusts the hosts in a member list only if it was read over TLS and all seeds use TLS. An
+    /// endpoint that was itself discovered without TLS cannot be trusted.
     void listed(Endpoint source, List<Member> members) {
         if (seedsUseTls && source.https()) {
             trust(members);

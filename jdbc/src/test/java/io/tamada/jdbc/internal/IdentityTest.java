@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Which responses the [Topology] believes. Each host has one member, which lists only itself.
+/// Which responses the [Topology] accepts. Each host has one member, which lists only itself.
 class IdentityTest {
 
     private static final Target ANY = new Target(Target.Kind.ANY, Target.ANY_LAG, true);

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Who begins with one of our configurations gets a cluster: its servers let in their agents and
-/// the other members.
+/// The example configurations give a working cluster: their servers accept their agents and the other members.
 class ExamplesTest {
 
     private static final Path TOP = Path.of("..").toAbsolutePath().normalize();
