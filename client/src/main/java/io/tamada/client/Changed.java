@@ -6,6 +6,7 @@ public enum Changed {
     NO,
     /// Something may have been changed, or may still change.
     MAYBE,
-    /// Something was changed. Without success, the operation has stopped half-way or goes on.
+    /// Something was changed. If the operation has not succeeded, it has stopped half-way or is
+    /// still in progress.
     YES
 }

@@ -49,7 +49,8 @@ public final class ClientBuilder {
     private ProgressListener progress = ProgressListener.NONE;
     private InputNames names = InputNames.API;
 
-    /// A client holds no lease, and the other clock makes the JVM warn about native access.
+    /// The default clock. The agent's clock makes the JVM warn about native access, and a client
+    /// does not need it because it holds no lease.
     private TimeSource time = new SystemTime.Brief();
 
     private Sleeper sleeper = Sleeper.REAL_TIME;
@@ -116,8 +117,8 @@ public final class ClientBuilder {
         return this;
     }
 
-    /// Sets the time that a call may take, as [ClusterClient#withTimeout] does. Default: only the
-    /// limits of each request and wait.
+    /// Sets the time that a call may take, as [ClusterClient#withTimeout] does. By default a call
+    /// has no overall timeout; only its individual requests and waits have one.
     public ClientBuilder timeout(Duration limit) {
         timeout = limit;
         return this;

@@ -2,8 +2,8 @@ package io.tamada.client;
 
 import org.jspecify.annotations.Nullable;
 
-/// Thrown when a call cannot be made. The message says what to do. The subclasses tell a wrong
-/// configuration from an outage.
+/// Thrown when a call cannot be made. The message says what to do. The subclasses distinguish a
+/// wrong configuration from an outage.
 public class ClientException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

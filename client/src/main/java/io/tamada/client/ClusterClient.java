@@ -111,12 +111,12 @@ public final class ClusterClient implements AutoCloseable {
         return new ClientBuilder(_ -> configuration);
     }
 
-    /// Returns a view of this client in which no call takes longer than this. It shares the
+    /// Returns a view of this client in which no call takes longer than `limit`. It shares the
     /// connections and need not be closed; closing either closes both.
     ///
-    /// An operation that runs out of time returns [Reason#TIMED_OUT], and sends nothing more. What
-    /// a member has accepted goes on. A call without an [OperationResult] throws
-    /// [ClientException.Unavailable].
+    /// An operation that runs out of time returns [Reason#TIMED_OUT], and sends nothing more. A
+    /// request that a member has already accepted is still carried out. A call without an
+    /// [OperationResult] throws [ClientException.Unavailable].
     public ClusterClient withTimeout(Duration limit) {
         return new ClusterClient(shared, api, primary, watches, limit);
     }
@@ -126,7 +126,7 @@ public final class ClusterClient implements AutoCloseable {
         return shared.limited(timeout);
     }
 
-    /// Like [#call()], for a call that needs the cluster.
+    /// Like [#call()], but first checks that the cluster exists.
     private ClusterAccess callOnCluster() {
         ClusterAccess access = call();
         access.dcs().requireCluster();
@@ -206,8 +206,9 @@ public final class ClusterClient implements AutoCloseable {
         return call().health(seen.group);
     }
 
-    /// Waits until [#health()] is [ClusterHealth.State#HEALTHY], also through an outage of the DCS.
-    /// Otherwise the reason is [Reason#TIMED_OUT], and the message has the last verdict.
+    /// Waits until [#health()] is [ClusterHealth.State#HEALTHY], and keeps waiting during an outage
+    /// of the DCS. If `limit` passes first, the reason is [Reason#TIMED_OUT], and the message has
+    /// the last verdict.
     public OperationResult awaitHealthy(Duration limit) {
         return HealthWait.await(shared, limit, timeout);
     }
@@ -253,7 +254,8 @@ public final class ClusterClient implements AutoCloseable {
         return new MemberVersions(patroni.toString(), report);
     }
 
-    /// Asks a Tamada member for the process ID of its agent, for a drill that signals it.
+    /// Asks a Tamada member for the process ID of its agent, for a failure test that sends it a
+    /// signal.
     ///
     /// @throws ClientException with the reason if it does not report one
     public long agentPid(MemberStatus member) {
@@ -285,7 +287,8 @@ public final class ClusterClient implements AutoCloseable {
         return kept(new ClusterWatch(shared.dcs(), (state, _) -> listener.accept(state), null));
     }
 
-    /// Like [#watch(Consumer)], and also reports when the DCS is lost and when it is back.
+    /// Like [#watch(Consumer)], and also reports when the DCS becomes unreachable and when it is
+    /// reachable again.
     public Subscription watch(ClusterListener listener) {
         return kept(
                 new ClusterWatch(shared.dcs(), (state, _) -> listener.changed(state), listener));
@@ -386,21 +389,21 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /// Replaces the dynamic configuration with the result of the function, which is called once.
-    /// Concurrent changes of other settings are kept; one of the same setting is a
+    /// Concurrent changes of other settings are kept; a concurrent change of the same setting is a
     /// [Reason#CONFLICT].
     ///
     /// The change is refused if it adds a problem that [#checkConfig] reports, such as a misspelled
-    /// setting or a value that a member's PostgreSQL rejects. So is an empty result, and a change
-    /// that no member tries because they reject this client's credentials. Other unknown keys are
-    /// stored. The progress listener gets a warning if the change ends synchronous replication, or
-    /// if a member's local configuration overrides it.
+    /// setting or a value that a member's PostgreSQL rejects. It is also refused if the result is
+    /// empty, or if no member can check it because the members reject this client's credentials.
+    /// Other unknown keys are stored. The progress listener gets a warning if the change ends
+    /// synchronous replication, or if a member's local configuration overrides it.
     public OperationResult editConfig(UnaryOperator<ConfigDocument> change) {
         return checked(access -> new ConfigEdit(access, ConfigTrial.IF_NEEDED).apply(change));
     }
 
     /// Like [#editConfig(UnaryOperator)], but refuses only an empty result and invalid values of
-    /// the cluster's own settings, such as `ttl`. The members still keep out what they cannot run
-    /// with.
+    /// the cluster's own settings, such as `ttl`. A member still does not apply settings that its
+    /// PostgreSQL cannot run with.
     public OperationResult forceConfig(UnaryOperator<ConfigDocument> change) {
         return checked(access -> new ConfigEdit(access, ConfigTrial.NONE).apply(change));
     }
@@ -414,11 +417,12 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /// Waits until the chosen members have applied the dynamic configuration and their last reload,
-    /// and [#snapshot()] shows their pending restarts. Restarts wait by themselves.
+    /// and [#snapshot()] shows their pending restarts. The restart operations include this wait.
     ///
     /// A member whose server is down is not waited for. The progress listener gets a warning for
-    /// what a member has rejected. The outcome is [Outcome#UNKNOWN] if a member is unreachable, or
-    /// has not confirmed it within twice `loop_wait` and 30 seconds.
+    /// each setting that a member has rejected. The outcome is [Outcome#UNKNOWN] if a member is
+    /// unreachable, or has not confirmed the configuration within twice `loop_wait` plus 30
+    /// seconds.
     public OperationResult awaitConfig(Predicate<MemberStatus> chosen) {
         return checked(access ->
                 ConfigWait.await(access, access.dcs().readAll(), chosen, _ -> true).result());
@@ -431,8 +435,8 @@ public final class ClusterClient implements AutoCloseable {
         return new ConfigPast(callOnCluster()).history();
     }
 
-    /// Returns what the dynamic configuration was before its last changes, with the pause of
-    /// `current`.
+    /// Returns the dynamic configuration as it was before its last changes. The `pause` setting is
+    /// taken from `current`.
     ///
     /// @param steps the number of changes, at least 1
     /// @throws ClientException.InvalidRequest if no member remembers it, if it would promote or
@@ -463,7 +467,8 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /// Reloads the configuration file of a member, and fails if the member cannot apply it. The
-    /// outcome is [Outcome#ACCEPTED] if the member gives no result, as Patroni does not.
+    /// outcome is [Outcome#ACCEPTED] if the member does not report a result, as is the case with
+    /// Patroni.
     public OperationResult reload(String member) {
         return performOn((prepared, seen) -> prepared.reload(shared.member(seen.group, member)));
     }
@@ -516,14 +521,15 @@ public final class ClusterClient implements AutoCloseable {
         return perform(prepared -> prepared.tag(member, tags));
     }
 
-    /// Takes a member out of elections, synchronous replication and read balancing, after a
-    /// switchover if it leads. Waits until that is in effect, and is refused like [#tag].
+    /// Takes a member out of elections, synchronous replication and read balancing. If it is the
+    /// leader, a switchover comes first. Waits until the change has taken effect, and is refused in
+    /// the same cases as [#tag].
     public OperationResult drain(String member) {
         return perform(prepared -> prepared.drain(member));
     }
 
-    /// Waits until a drained member streams, and takes it back with the tags that it had. After the
-    /// timeout it stays drained.
+    /// Waits until a drained member is streaming, and returns it to service with the tags that it
+    /// had. If the timeout passes first, the member stays drained.
     public OperationResult undrain(String member, Duration timeout) {
         return perform(prepared -> prepared.undrain(member, timeout));
     }
@@ -560,8 +566,8 @@ public final class ClusterClient implements AutoCloseable {
         return prepare().upgrade(options).plan().plan();
     }
 
-    /// Upgrades PostgreSQL to another major version, and waits for the agents. They go on if this
-    /// call ends.
+    /// Upgrades PostgreSQL to another major version, and waits for the agents. They continue the
+    /// upgrade even if this call ends.
     ///
     /// The outcome is [Outcome#REFUSED] if the check finds a problem or the agents have rolled
     /// back.
@@ -576,7 +582,7 @@ public final class ClusterClient implements AutoCloseable {
                                                 .completed())));
     }
 
-    /// Waits for an upgrade to these programs that an earlier call has started.
+    /// Waits for an upgrade that an earlier call has started with the same `binDir`.
     ///
     /// @return empty if none is in progress
     public Optional<OperationResult> awaitUpgrade(UpgradeOptions options) {
@@ -608,7 +614,7 @@ public final class ClusterClient implements AutoCloseable {
                 access -> preparation.apply(new Operations(() -> access, false)).completed());
     }
 
-    /// The same for an operation that starts from the current state.
+    /// Like [#perform], for an operation that is prepared from a new snapshot.
     private OperationResult performOn(
             BiFunction<Operations, ClusterSnapshot, Operation<?>> preparation) {
         return checked(access ->
@@ -619,7 +625,9 @@ public final class ClusterClient implements AutoCloseable {
                         .completed());
     }
 
-    /// Both exceptions come before the first change; after it, the operations return a result.
+    /// Runs an operation within the timeout, and converts an invalid request or an expired timeout
+    /// into a refusal. That is safe because operations throw these exceptions only before their
+    /// first change; after it, they return a result.
     private OperationResult checked(Function<ClusterAccess, OperationResult> operation) {
         ClusterAccess access = call();
         CallLimit limit = access.dcs().limit();

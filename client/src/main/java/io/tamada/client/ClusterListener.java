@@ -1,6 +1,7 @@
 package io.tamada.client;
 
-/// Follows a cluster, and learns when its state is not known. All calls come from one thread.
+/// Receives the changes of a cluster, and is notified when the DCS cannot be read. All calls come
+/// from one thread.
 public interface ClusterListener {
 
     /// Called with the current state, after each change other than of WAL positions, and after

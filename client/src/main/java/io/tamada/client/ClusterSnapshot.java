@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that was known about a cluster, or about one Citus group, at one time.
+/// Everything that was known about a cluster, or about one Citus group, at one moment.
 public final class ClusterSnapshot {
     final GroupView group;
     private final ClientException.@Nullable Unavailable outage;
@@ -89,7 +89,10 @@ public final class ClusterSnapshot {
         return group.candidates(site);
     }
 
-    /// Returns the state for a change, which needs that of the DCS.
+    /// Returns the state on which a change can be based.
+    ///
+    /// @throws ClientException.Unavailable if this snapshot comes from the agents and not from the
+    ///   DCS
     GroupView fromDcs() {
         if (outage != null) {
             throw outage;
@@ -97,7 +100,7 @@ public final class ClusterSnapshot {
         return group;
     }
 
-    /// Names the members with their roles and states, and nothing of the configuration.
+    /// Lists the members with their roles and states. The configuration is left out.
     @Override
     public String toString() {
         return "ClusterSnapshot[%smembers=%s, paused=%s, fromDcs=%s]"

@@ -11,8 +11,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the DCS on each change notification, and periodically in case a notification is lost. It
-/// has a thread only while it reads or calls its listener, and never two.
+/// Watches a cluster: reads the DCS on each change notification, and periodically in case a
+/// notification is lost. It occupies one thread while it reads or calls its listener, and none
+/// otherwise.
 final class ClusterWatch implements Subscription {
 
     private static final System.Logger LOG = System.getLogger(ClusterWatch.class.getName());
@@ -34,7 +35,7 @@ final class ClusterWatch implements Subscription {
     private @Nullable List<Object> reported;
     private boolean failing;
 
-    /// @param outages is told when the DCS is lost and back; null for nobody
+    /// @param outages is notified when the DCS becomes unreachable and reachable again; may be null
     ClusterWatch(
             ClusterDcs dcs, PrimaryTracker.Listener listener, @Nullable ClusterListener outages) {
         this.outages = outages;
@@ -77,7 +78,8 @@ final class ClusterWatch implements Subscription {
         current.setName(idleName);
     }
 
-    /// Returns whether there is a reason to read the DCS. Otherwise the thread is given up.
+    /// Returns whether the DCS must be read again, and clears that flag. If not, the calling thread
+    /// stops working for this watch.
     private synchronized boolean takeChange() {
         active = changed && !closed;
         changed = false;
@@ -116,7 +118,8 @@ final class ClusterWatch implements Subscription {
         failing = true;
     }
 
-    /// A listener may use the client, whose exceptions are then no failure of this watch.
+    /// Calls a listener and logs its exceptions. A listener may use the client, and an exception
+    /// from there must not be mistaken for a failed read of this watch.
     private void tell(Runnable call) {
         if (closed) {
             return;

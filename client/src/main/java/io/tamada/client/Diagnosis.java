@@ -23,7 +23,7 @@ public final class Diagnosis {
         return List.copyOf(report.checks());
     }
 
-    /// Gives the verdict and the checks that have not passed.
+    /// Returns the verdict and the checks that have not passed.
     @Override
     public String toString() {
         return "Diagnosis[%s, findings=%s]"

@@ -39,15 +39,15 @@ public final class Explanation {
         return Optional.ofNullable(summary.since());
     }
 
-    /// Returns a short phrase for people; empty if there is no leader and the journals show no
+    /// Returns the reason as a short phrase; empty if there is no leader and the journals show no
     /// cause.
     public String reason() {
         return summary.reason();
     }
 
-    /// Returns how each timeline came to end: `switchover`, `failover`, `handover` if the leader's
-    /// agent was shut down, `restart` if the same member was promoted again, `promotion` of a
-    /// standby cluster, or `unknown` if the journals do not show it.
+    /// Returns how each timeline ended: `switchover`, `failover`, `handover` if the leader's agent
+    /// was shut down, `restart` if the same member was promoted again, `promotion` of a standby
+    /// cluster, or `unknown` if the journals do not show it.
     public Map<TimelineHistory.Switch, String> kindsOfChanges() {
         TimelineHistory history =
                 Objects.requireNonNullElse(journal.view().view().history(), TimelineHistory.EMPTY);
@@ -72,7 +72,8 @@ public final class Explanation {
                 .map(RecordedStep::new);
     }
 
-    /// Returns the entries from this time on, and the newest of each member, which still applies.
+    /// Returns the entries since `from`. The newest entry of each member is always included,
+    /// because it still applies.
     public List<RecordedStep> since(Instant from) {
         return steps(journal.since(from));
     }
@@ -83,7 +84,7 @@ public final class Explanation {
         return steps(journal.latest(member, limit));
     }
 
-    /// Returns what the agents have dropped, killed or deleted from this time on.
+    /// Returns the entries since `from` in which an agent has dropped, killed or deleted something.
     public List<RecordedStep> actions(Instant from) {
         return steps(
                 journal.records().stream()

@@ -1,7 +1,7 @@
 package io.tamada.client;
 
-/// The names that messages use for what the caller can change. A program that has its own options
-/// or form fields for these overrides the methods.
+/// The names by which error messages refer to the caller's inputs. A program that has its own
+/// options or form fields for these inputs overrides the methods.
 public interface InputNames {
     /// The settings and parameters of the Java API.
     InputNames API = new InputNames() {};

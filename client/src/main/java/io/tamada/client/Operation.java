@@ -36,26 +36,34 @@ public final class Operation<P> {
         this.request = request;
     }
 
-    /// Creates an operation whose goal already holds.
+    /// Creates an operation that does nothing, because the cluster is already in the requested
+    /// state.
     static <P> Operation<P> already(ClusterAccess access, P plan, String message) {
         Operation<P> nothing = new Operation<>(access, plan, () -> Results.already(message));
         nothing.alreadyDone = true;
         return nothing;
     }
 
-    /// @param end is given the result of the request, and waits for what goes on after it
+    /// Adds the wait that follows the request.
+    ///
+    /// @param end takes the result of the request, waits until the operation has ended, and returns
+    ///   the final result
     Operation<P> then(UnaryOperator<OperationResult> end) {
         wait = end;
         return this;
     }
 
+    /// Sets whether the operation is safe to repeat after it has changed something.
+    ///
     /// @param harmless whether a second call would continue the first one, or do nothing
     Operation<P> repeatable(boolean harmless) {
         repeatable = harmless;
         return this;
     }
 
-    /// @param now plans the operation on the state of that moment
+    /// Sets the plan that the user confirms.
+    ///
+    /// @param now computes the plan again from the current state, just before the operation starts
     /// @throws ClientException.InvalidRequest if the first plan is a refusal
     Operation<P> planned(Plan first, Supplier<Plan> now) {
         confirmed = Refusal.requireReady(first);
@@ -81,14 +89,14 @@ public final class Operation<P> {
         return plan;
     }
 
-    /// Returns whether the validation has found that the goal already holds, so that there is
-    /// nothing to confirm. [#start()] then sends nothing, and returns [Reason#ALREADY_DONE].
+    /// Returns whether the cluster is already in the requested state, so that there is nothing to
+    /// confirm. [#start()] then sends nothing, and returns [Reason#ALREADY_DONE].
     public boolean isAlreadyDone() {
         return alreadyDone;
     }
 
-    /// Makes the request. Most operations have ended when it returns; [Operations] names those that
-    /// go on. A second call returns the same result.
+    /// Sends the request. Most operations have ended when this returns; [Operations] documents
+    /// those that continue. A second call returns the same result.
     public OperationResult start() {
         begin();
         return requested();
@@ -111,7 +119,7 @@ public final class Operation<P> {
         }
     }
 
-    /// Like [#start()], within the time of the call that has prepared the operation.
+    /// Like [#start()], but does not restart the timeout or check the plan again.
     OperationResult requested() {
         if (started == null) {
             started = judged(request.get());
@@ -119,7 +127,7 @@ public final class Operation<P> {
         return started;
     }
 
-    /// Like [#run()], within the time of the call that has prepared the operation.
+    /// Like [#run()], but does not restart the timeout or check the plan again.
     OperationResult completed() {
         OperationResult sent = requested();
         try {

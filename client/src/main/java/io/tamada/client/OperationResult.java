@@ -3,8 +3,8 @@ package io.tamada.client;
 /// The result of a cluster operation.
 ///
 /// @param outcome how the operation ended
-/// @param reason why, for a program
-/// @param changed whether the cluster was changed, which it can be without success
+/// @param reason why it ended that way, as a value that a program can test
+/// @param changed whether the cluster was changed; a failed operation may have changed it too
 /// @param isRetriable whether the same call is safe to repeat, and may then succeed without a
 ///   repair
 /// @param message a description for people, whose wording may change

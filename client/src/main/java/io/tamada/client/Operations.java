@@ -55,17 +55,18 @@ import org.jspecify.annotations.Nullable;
 /// invalid in the current state. The methods of [ClusterClient] with the same names describe the
 /// effects.
 public final class Operations {
-    /// Gives the context of a call once it has found the cluster.
+    /// Supplies the context of a call, after checking that the cluster exists.
     private final Supplier<ClusterAccess> calls;
 
-    /// For what needs no cluster, such as the servers of the DCS, or looks for it in its own first
-    /// read.
+    /// Supplies the context of a call without that check. It is for operations that need no
+    /// cluster, such as removing a DCS server, or that make the check in their own first read.
     private final Supplier<ClusterAccess> dcsCalls;
 
     private final boolean shown;
 
-    /// @param calls gives the context of a call, with its timeout
-    /// @param shown whether anybody sees the plans; otherwise the members are not asked for them
+    /// @param calls supplies the context of a call, with its timeout
+    /// @param shown whether the plans are shown to a user; if not, the members are not asked for
+    ///   the details that only a user would need
     Operations(Supplier<ClusterAccess> calls, boolean shown) {
         this.shown = shown;
         dcsCalls = calls;
@@ -169,9 +170,11 @@ public final class Operations {
 
     /// Prepares a change of the dynamic configuration. The request is invalid if the result is
     /// empty or too large, or if a member that is to try it does not accept this client's
-    /// credentials. Running the operation accepts the problems of its plan. The change is then
-    /// checked again, and is a [Reason#CONFLICT] if it has a further problem, newly ends
-    /// synchronous replication or is overridden on a further member.
+    /// credentials.
+    ///
+    /// By running the operation, the caller accepts the problems in its plan. The change is then
+    /// checked again. The result is a [Reason#CONFLICT] if that check finds something new: another
+    /// problem, the end of synchronous replication, or another member that overrides the change.
     public Operation<ConfigCheck> editConfig(
             UnaryOperator<ConfigDocument> change, ConfigTrial trial) {
         ClusterAccess access = dcsCalls.get();
@@ -200,11 +203,12 @@ public final class Operations {
                 .repeatable(true);
     }
 
-    /// Prepares restarts in place. Immediate ones stop at the first member that fails to start. The
-    /// progress listener gets each member's result, and the operation has the worst. The plan has
-    /// the members in their order; a standby may restart before and after its primary. It follows
-    /// from their pending restarts, so this call first waits for members that have not applied the
-    /// configuration yet.
+    /// Prepares restarts in place. Immediate restarts stop at the first member that fails to start.
+    /// The progress listener gets each member's result, and the operation returns the worst.
+    ///
+    /// The plan lists the members in the order of their restarts; a standby may restart both before
+    /// and after its primary. The order depends on the pending restarts, so this call first waits
+    /// for members that have not applied the configuration yet.
     public Operation<List<MemberStatus>> restart(
             List<ClusterSnapshot> seen, Predicate<MemberStatus> chosen, RestartRequest restart) {
         ClusterAccess access = calls.get();
@@ -266,13 +270,14 @@ public final class Operations {
                 .planned(exactly(steps), () -> exactly(restart.plan()));
     }
 
-    /// A step that is no longer needed also makes this plan stale, because it would still be taken.
+    /// Returns a plan that stays valid only while the steps are exactly the same. Even the loss of
+    /// a step invalidates it, because the confirmed step would otherwise be taken needlessly.
     private static Plan exactly(List<RestartStep> steps) {
         return new Plan.Ready(List.of(), List.of(), List.of(steps.toString()));
     }
 
-    /// Prepares new clones of standbys. [Operation#start()] does not wait for the clones. The
-    /// progress listener gets each member's result, and the operation has the worst.
+    /// Prepares the reinitialization of standbys. [Operation#start()] does not wait for the clones.
+    /// The progress listener gets each member's result, and the operation returns the worst.
     public Operation<List<MemberStatus>> reinitialize(
             List<MemberStatus> standbys, ReinitRequest request) {
         ClusterAccess access = calls.get();
@@ -338,8 +343,8 @@ public final class Operations {
                 .repeatable(true);
     }
 
-    /// Has every member check itself for a major upgrade. The operation is invalid if the plan is
-    /// not possible, or if the cluster changes meanwhile.
+    /// Prepares a major upgrade, for which every member runs its checks. The operation is invalid
+    /// if the plan is not possible, or if the cluster changes meanwhile.
     public Operation<UpgradeCheck> upgrade(UpgradeOptions options) {
         ClusterAccess access = calls.get();
         MajorUpgrade upgrade = new MajorUpgrade(access);
@@ -351,9 +356,10 @@ public final class Operations {
                 : new Operation<>(access, check, upgrade::start).repeatable(true);
     }
 
-    /// Prepares the rollback of a major upgrade. The plan names the member whose old data replaces
-    /// what the new version has written. If it is empty, the rollback discards nothing, or is
-    /// invalid by the time it runs.
+    /// Prepares the rollback of a major upgrade. If the rollback discards commits of the new
+    /// version, the plan names the member that becomes the primary with its old data. If the plan
+    /// is empty, no commits are discarded: should that have changed by the time the rollback runs,
+    /// it is invalid.
     ///
     /// @param assumeStopped whether the servers of absent members are known to be stopped
     public Operation<Optional<String>> rollBackUpgrade(boolean assumeStopped) {
@@ -364,9 +370,9 @@ public final class Operations {
                 .repeatable(true);
     }
 
-    /// Prepares the end of a major upgrade. If that gives up a rollback, the plan names the member
-    /// that takes over with its upgraded data, and what the old version has written since is
-    /// discarded.
+    /// Prepares to finish a major upgrade. If this abandons a rollback, the plan names the member
+    /// that takes over with its upgraded data, and the commits that the old version has made since
+    /// are discarded.
     ///
     /// @param assumeStopped whether the servers of absent members are known to be stopped
     public Operation<Optional<String>> finishUpgrade(boolean assumeStopped) {
@@ -383,8 +389,8 @@ public final class Operations {
         return changeTags(TagRequest.tag(member, tags), TagChange.TIMEOUT);
     }
 
-    /// Prepares a drain. The plan has the steps, and the consequences say what the cluster can
-    /// survive meanwhile.
+    /// Prepares a drain. The plan has the steps, and the consequences say which failures the
+    /// cluster can survive while the member is drained.
     public Operation<List<String>> drain(String member) {
         return changeTags(TagRequest.drain(member), TagChange.TIMEOUT);
     }
@@ -470,8 +476,8 @@ public final class Operations {
     }
 
     /// Prepares the deletion of all keys of the cluster, or of one Citus group, from the DCS. The
-    /// PostgreSQL data is not changed, and running members create their keys again. The result says
-    /// if the cluster did not exist.
+    /// PostgreSQL data is not changed, and running members create their keys again. If the cluster
+    /// did not exist, the result has [Reason#NO_SUCH_CLUSTER].
     public Operation<ClusterSnapshot> removeCluster() {
         ClusterAccess access = dcsCalls.get();
         GroupView view = access.dcs().read();

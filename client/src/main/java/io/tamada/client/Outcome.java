@@ -2,12 +2,12 @@ package io.tamada.client;
 
 /// How a request ended.
 public enum Outcome {
-    /// The request was completed, or the state that it asks for already held.
+    /// The request was completed, or the cluster was already in the requested state.
     DONE,
     /// The request is scheduled or in progress.
     ACCEPTED,
-    /// The request was invalid, was rejected or failed. [OperationResult#changed()] tells a refusal
-    /// from a failure half-way.
+    /// The request was invalid, was rejected or failed. [OperationResult#changed()] distinguishes a
+    /// refusal from a failure half-way.
     REFUSED,
     /// No response arrived in time, so the request may have been executed. Check the cluster before
     /// repeating it.

@@ -15,9 +15,9 @@ public interface ProgressListener {
         step(text);
     }
 
-    /// Called when a command has got no response, before its result is reported. The outcome is
-    /// [Outcome#REFUSED] if it has provably not arrived, and otherwise [Outcome#UNKNOWN]. An
-    /// exception ends the operation.
+    /// Called when a request got no response, before its result is reported. The outcome is
+    /// [Outcome#REFUSED] if the request certainly did not arrive, and otherwise [Outcome#UNKNOWN].
+    /// An exception from this method ends the operation.
     default void unanswered(OperationResult result) {}
 
     /// Called about once a second with a description of the current wait, and with an empty text

@@ -32,7 +32,7 @@ public final class RecordedStep {
         return entry.decision();
     }
 
-    /// Returns a digest of the observed state.
+    /// Returns a summary of the state that the member observed.
     public String seen() {
         return entry.seen();
     }

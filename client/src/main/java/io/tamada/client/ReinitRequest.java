@@ -3,9 +3,10 @@ package io.tamada.client;
 import io.tamada.ha.model.MemberStatus;
 import java.util.function.Predicate;
 
-/// How standbys are cloned again.
+/// The options of a reinitialization.
 public final class ReinitRequest {
-    /// Uses the configured methods, and is refused by a member that runs another task.
+    /// Uses the configured methods to create the replica. A member that is running another task
+    /// refuses it.
     public static final ReinitRequest DEFAULT = new ReinitRequest(false, false, _ -> false);
 
     final boolean fromLeader;
@@ -28,8 +29,8 @@ public final class ReinitRequest {
         return new ReinitRequest(fromLeader, true, cancelsTask);
     }
 
-    /// Returns a copy that cancels a member's running task if the predicate agrees. It is asked
-    /// after that member has refused.
+    /// Returns a copy that cancels a member's running task if the predicate returns true. The
+    /// predicate is called only after that member has refused the request.
     public ReinitRequest cancellingTaskIf(Predicate<MemberStatus> agrees) {
         return new ReinitRequest(fromLeader, false, agrees);
     }

@@ -19,12 +19,12 @@ public interface Sleeper {
                 }
             };
 
-    /// Waits for this long, or until `woken` has a permit.
+    /// Waits until `length` has passed or `woken` has a permit.
     ///
     /// @return false if polling must stop
     boolean sleep(Duration length, Semaphore woken);
 
-    /// Waits for this long.
+    /// Waits until `length` has passed.
     ///
     /// @return false if polling must stop
     default boolean sleep(Duration length) {

@@ -1,6 +1,6 @@
 package io.tamada.client;
 
-/// The members' checks before a major upgrade.
+/// The result of the members' checks before a major upgrade.
 public final class UpgradeCheck {
     private final UpgradePlan plan;
     private final boolean schemaErrors;
@@ -10,13 +10,13 @@ public final class UpgradeCheck {
         this.schemaErrors = schemaErrors;
     }
 
-    /// Returns what the upgrade would do, and what stands in its way.
+    /// Returns what the upgrade would do, and the problems that prevent it.
     public UpgradePlan plan() {
         return plan;
     }
 
-    /// Returns whether the schema has failed its trial on the new version. That is only a warning
-    /// in the plan, but the upgrade would probably stop the primary and then roll back.
+    /// Returns whether a trial restore of the schema on the new version has failed. That is only a
+    /// warning in the plan, but the upgrade would probably stop the primary and then roll back.
     public boolean hasSchemaErrors() {
         return schemaErrors;
     }

@@ -4,12 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The options of a major upgrade.
 ///
-/// @param binDir the directory of the new programs, the same on every host
-/// @param wayBack whether one standby keeps the old version until the upgrade is finished
-/// @param held that standby; null to have it chosen
+/// @param binDir the directory of the new PostgreSQL binaries, the same on every host
+/// @param wayBack whether one standby keeps the old version until the upgrade is finished, so that
+///   a rollback stays possible
+/// @param held that standby; null to choose it automatically
 public record UpgradeOptions(String binDir, boolean wayBack, @Nullable String held) {
 
-    /// Upgrades to the programs in this directory, with a way back.
+    /// Upgrades to the binaries in this directory, and keeps one standby on the old version for a
+    /// rollback.
     public static UpgradeOptions to(String binDir) {
         return new UpgradeOptions(binDir, true, null);
     }

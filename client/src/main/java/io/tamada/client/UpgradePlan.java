@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What a major upgrade would do, and what stands in its way.
+/// What a major upgrade would do, and the problems that prevent it.
 ///
 /// @param oldVersion the current major version; 0 if unknown
 /// @param newVersion the major version of the new programs; 0 if unknown
@@ -16,13 +16,14 @@ public record UpgradePlan(
 
     /// How a member gets the new version.
     public enum Method {
-        /// It runs `pg_upgrade --link`.
+        /// The member runs `pg_upgrade --link`.
         LEADER,
-        /// It keeps its table files, and copies the system catalogs from the primary.
+        /// The member keeps its table files, and copies the system catalogs from the primary.
         LINK,
-        /// It stays on the old version as the way back, until the upgrade is finished.
+        /// The member stays on the old version until the upgrade is finished, so that a rollback is
+        /// possible.
         HOLD,
-        /// It is cloned.
+        /// The member is cloned from the upgraded primary.
         CLONE
     }
 

@@ -23,7 +23,7 @@ public record UpgradeStatus(
         OPENING,
         /// The new version serves clients. The upgrade can be finished or rolled back.
         UPGRADED,
-        /// The way back has been given up.
+        /// The upgrade has been finished, and can no longer be rolled back.
         FINISHED,
         /// A rollback is in progress.
         REVERTING,

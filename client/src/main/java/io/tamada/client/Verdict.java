@@ -30,7 +30,7 @@ public record Verdict(Level level, String about, String says, String advice) {
         return new Verdict(Level.PROBLEM, about, says, advice);
     }
 
-    /// Whether nobody needs to act, which is also true of a note.
+    /// Returns whether no action is needed, which is the case for [Level#OK] and [Level#NOTE].
     public boolean isOk() {
         return level == Level.OK || level == Level.NOTE;
     }

@@ -37,7 +37,8 @@ public record ConfigSource(Map<String, String> environment, Path home, DcsProvid
         return parse(file);
     }
 
-    /// Returns the member's configuration in place of one that names neither a file nor a DCS.
+    /// Returns the configuration of this host's member if the user has given neither a file nor a
+    /// DCS, and otherwise `found`.
     ConfigDocument orMemberFile(ConfigDocument found, @Nullable String option, Path file) {
         if (option != null
                 || HostEnvironment.variable(environment, "PATRONICTL_CONFIG_FILE") != null

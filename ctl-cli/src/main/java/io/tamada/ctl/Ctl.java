@@ -71,20 +71,21 @@ public final class Ctl implements AutoCloseable {
         return !asPatronictl() || options.strictExit;
     }
 
-    /// Ends a command that will have no effect, except where `patronictl` calls that a success.
+    /// Ends a command that will have no effect with an error. It does nothing under the exit codes
+    /// of `patronictl`, which treats such a command as a success.
     public void failIfStrict(String message) {
         if (exitsStrictly()) {
             throw new CtlError(message);
         }
     }
 
-    /// Whether anybody sees a [#remark].
+    /// Whether [#remark] prints anything.
     public boolean showsRemarks() {
         return !asPatronictl() || console().isTerminal();
     }
 
-    /// Prints lines that `patronictl` does not have. Under that name they go to standard error, and
-    /// only on a terminal.
+    /// Prints lines that `patronictl` does not print. If the tool was started as `patronictl`, they
+    /// go to standard error, and only on a terminal.
     public void remark(String text) {
         if (showsRemarks()) {
             text.lines().forEach(asPatronictl() ? console()::printError : console()::line);
@@ -95,7 +96,7 @@ public final class Ctl implements AutoCloseable {
         return new Dialogue(host.console());
     }
 
-    /// Returns the configuration, with what the global options and the environment override.
+    /// Returns the configuration, with the overrides from the global options and the environment.
     public ConfigDocument settings() {
         if (settings == null) {
             ConfigSource source = new ConfigSource(host.environment(), host.home(), providers());
@@ -170,14 +171,15 @@ public final class Ctl implements AutoCloseable {
         return text -> console().line(prefix.get() + text);
     }
 
-    /// `patronictl` ends with an error at the first command that gets no response.
+    /// Handles a request that got no response. `patronictl` ends with an error at the first one.
     private void unanswered(OperationResult result) {
         if (!exitsStrictly()) {
             throw new CtlError(result.message());
         }
     }
 
-    /// `patronictl` shows a cluster that does not exist as an empty one.
+    /// Registers a client to be closed, and checks that its cluster exists. The check is skipped
+    /// for `patronictl`, which shows a missing cluster as an empty one.
     private ClusterClient existing(ClusterClient cluster) {
         opened.add(cluster);
         if (exitsStrictly()) {
@@ -234,7 +236,8 @@ public final class Ctl implements AutoCloseable {
         return opened.getLast();
     }
 
-    /// Reads a cluster, and says so if the agents are the source.
+    /// Reads a cluster. If the DCS is unavailable and the state comes from the agents, prints a
+    /// notice.
     ///
     /// @param forPeople false if standard output has a format for programs
     public List<ClusterSnapshot> survey(ClusterClient cluster, boolean forPeople) {
@@ -248,7 +251,8 @@ public final class Ctl implements AutoCloseable {
         return groups;
     }
 
-    /// Ends a command with the error of the DCS, after it has shown what the agents know.
+    /// Throws the error of the DCS if the snapshots came from the agents. A command calls this
+    /// after it has shown them.
     public static void requireDcs(List<ClusterSnapshot> groups) {
         groups.getFirst()
                 .outage()
@@ -282,7 +286,8 @@ public final class Ctl implements AutoCloseable {
 
     /// Prints the lines below a member table.
     ///
-    /// @param whole gives them with alarms and progress; it is not asked if nobody would see those
+    /// @param whole supplies the full footer, with alarms and progress; it is not called if those
+    ///   would not be shown
     public void showFooter(MemberTable table, Supplier<String> whole) {
         if (!asPatronictl()) {
             console().print(whole.get());
@@ -309,7 +314,8 @@ public final class Ctl implements AutoCloseable {
         opened.forEach(ClusterClient::close);
     }
 
-    /// The columns available to a table. Programs, and users of `patronictl`, get it whole.
+    /// The width available to a table. It is unlimited if the output is not a terminal, and for
+    /// `patronictl`.
     public int width() {
         return console().isTerminal() && !asPatronictl() ? console().columns() : Integer.MAX_VALUE;
     }

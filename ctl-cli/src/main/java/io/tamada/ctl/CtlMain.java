@@ -112,7 +112,7 @@ public final class CtlMain implements Runnable {
         try {
             console.print(text);
         } catch (CtlError.OutputClosed e) {
-            // The help output ends anyway.
+            // The help text is the last output, so there is nothing to stop.
         }
     }
 
@@ -121,7 +121,8 @@ public final class CtlMain implements Runnable {
         CommandLine line = new CommandLine(root);
         Commands.addTo(line, ctl, args);
         line.setCaseInsensitiveEnumValuesAllowed(true);
-        // An alias or a wrapper gives `-c`, and its caller gives it again. The last one counts.
+        // An alias or a wrapper may give `-c`, and its caller may give it again. The last value is
+        // used.
         line.setOverwrittenOptionsAllowed(true);
         // The library would replace an argument that starts with @ by the content of a file.
         line.setExpandAtFiles(false);

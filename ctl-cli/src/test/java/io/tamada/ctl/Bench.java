@@ -27,8 +27,8 @@ import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// A machine for the tool: a store in memory, members that answer as told, an operator who answers
-/// as told, and a clock that moves when the tool waits.
+/// The test environment of `tamadactl`: an in-memory DCS, members with scripted responses, a
+/// console with scripted answers, and a clock that advances when the tool waits.
 public final class Bench implements AutoCloseable {
 
     static final Instant NOW = Instant.parse("2026-11-23T18:00:00Z");

@@ -25,8 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Where the configuration comes from, what is made of it, and how the command line answers to
-/// nonsense.
+/// How `tamadactl` finds and reads its configuration, and how it handles invalid usage.
 class ConfigurationTest {
 
     private static final DcsProviders PROVIDERS =

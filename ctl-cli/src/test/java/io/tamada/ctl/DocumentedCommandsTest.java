@@ -18,7 +18,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 
-/// Every call of `tamadactl` in the documents is one that it understands.
+/// Every `tamadactl` command line in the documentation is valid.
 class DocumentedCommandsTest {
 
     /// In code, up to the end of the command: of the line, of the code, or where another begins.

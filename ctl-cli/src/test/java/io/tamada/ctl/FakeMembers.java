@@ -12,8 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The REST APIs of some members, on one port: the first part of a path is the member's name, and
-/// requests without one are for whoever the address names.
+/// The REST APIs of several members on one port. The first part of a path is the member's name; a
+/// request without one is for the member that the address belongs to.
 public final class FakeMembers implements AutoCloseable {
 
     /// @param code that of a Tamada member; empty for none

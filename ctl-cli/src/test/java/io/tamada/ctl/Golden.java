@@ -7,8 +7,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Expected outputs as files. `-Dgolden.rewrite` writes them anew; the difference is then to be
-/// read.
+/// Compares output with expected files. `-Dgolden.rewrite` rewrites the files; review the diff
+/// afterwards.
 public final class Golden {
 
     private static final Path FOLDER = Path.of("src/test/resources/golden");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// restart, reload, reinit, flush: what is asked of chosen members.
+/// The commands that act on selected members: `restart`, `reload`, `reinit` and `flush`.
 class MemberCommandsTest {
 
     @TempDir Path home;

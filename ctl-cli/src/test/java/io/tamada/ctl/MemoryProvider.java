@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A store in this process, found as every other backend is. The section's `id` says which.
+/// An in-memory DCS that is discovered like any other backend. The `id` in its section selects the
+/// instance.
 public final class MemoryProvider implements DcsProvider {
 
     static final String SECTION = "memory";

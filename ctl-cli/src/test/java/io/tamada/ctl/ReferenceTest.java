@@ -18,8 +18,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// `docs/reference/tamadactl.md` is printed from the commands. Run with `-Dscenarios.rewrite` to
-/// write it anew, and read the difference.
+/// `docs/reference/tamadactl.md` is generated from the commands. Run with `-Dscenarios.rewrite` to
+/// regenerate it, and review the diff.
 class ReferenceTest {
 
     private static final String INTRODUCTION =

@@ -6,7 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A console whose operator knows beforehand what to answer.
+/// A console that answers prompts from a prepared list.
 final class ScriptedConsole implements Console {
 
     private final boolean terminal;

@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Assembles the state of a cluster from its agents, without the DCS.
 ///
-/// It starts at the addresses in the configuration, and takes the other members' addresses from the
-/// agent that responds. Roles and states come only from each member itself. If none leads, the last
-/// leader is the one that this agent last saw in the DCS.
+/// The survey starts with the addresses in the configuration, and takes the other members'
+/// addresses from the first agent that responds. Each member's role and state come only from that
+/// member itself. If no member is the leader, the one that the first agent last saw in the DCS is
+/// shown as the last leader.
 public final class AgentSurvey {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int REST_PORT = 8008;
@@ -34,14 +35,16 @@ public final class AgentSurvey {
     private final ClientSettings settings;
     private final MemberApi api;
 
-    /// @param api not limited to the cluster, because the names at the addresses are unknown
+    /// @param api must not check member names, because it is not yet known which member is at which
+    ///   address
     public AgentSurvey(ClusterDcs cluster, MemberApi api) {
         this.cluster = cluster;
         this.settings = cluster.settings();
         this.api = api.among(cluster.name());
     }
 
-    /// Returns null if no agent of the cluster responds. With Citus, it has the configured group.
+    /// Returns the reported state; null if no agent of the cluster responds. With Citus, only the
+    /// configured group is surveyed.
     public @Nullable GroupView view() {
         try {
             return ask();
@@ -120,7 +123,7 @@ public final class AgentSurvey {
         if (listed instanceof Map<?, ?> member
                 && member.get("name") instanceof String name
                 && member.get("api_url") instanceof String url) {
-            // An address that has responded is kept.
+            // Prefer an address that has already responded to the published one.
             MemberStatus.Builder status =
                     known.containsKey(name)
                             ? known.get(name).toBuilder()
@@ -136,7 +139,8 @@ public final class AgentSurvey {
         }
     }
 
-    /// The configured REST API, and the same port on the hosts of an embedded DCS's voters.
+    /// Returns the addresses to try first: the configured REST API, and the same port on the hosts
+    /// of an embedded DCS's voters.
     private List<MemberStatus> seeds() {
         String address = settings.text("restapi", "connect_address");
         if (address == null) {

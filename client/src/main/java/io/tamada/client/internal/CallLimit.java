@@ -10,14 +10,15 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The time that one call of the client may take. It shortens every request and wait of that call,
-/// and nothing is sent after it has passed. So what was cut short cannot be taken for a member that
-/// is down, and lead to a change.
+/// The timeout of one call of the client. It shortens every request and wait of that call, and
+/// nothing is sent after it has passed. Thus a request that the timeout has cut short cannot lead
+/// to a change by being mistaken for a member that is down.
 public final class CallLimit {
 
     static final String PASSED = "the timeout of the call has passed";
 
-    /// Longer than any call, and short enough to be counted in nanoseconds.
+    /// Stands for no timeout. It is longer than any call, and still fits into a `long` in
+    /// nanoseconds.
     private static final Duration UNLIMITED = Duration.ofDays(36_500);
 
     private static final Set<Reason> CUT_SHORT =
@@ -34,7 +35,7 @@ public final class CallLimit {
         end = Deadline.after(time, this.timeout);
     }
 
-    /// Begins the next call of an operation that has several.
+    /// Starts the timeout again, for the next call of an operation that consists of several calls.
     public void restart() {
         end = Deadline.after(time, timeout);
     }
@@ -43,7 +44,8 @@ public final class CallLimit {
         return end.hasPassed();
     }
 
-    /// A request or wait that the timeout has cut short says nothing about the cluster.
+    /// Changes the reason to [Reason#TIMED_OUT] if the timeout may have caused the failure. A
+    /// request or wait that was cut short says nothing about the cluster.
     public OperationResult judge(OperationResult result) {
         return hasPassed() && CUT_SHORT.contains(result.reason())
                 ? new OperationResult(
@@ -55,7 +57,7 @@ public final class CallLimit {
                 : result;
     }
 
-    /// Returns this length, or the time that is left if that is less.
+    /// Returns `length`, or the remaining time if that is shorter.
     Duration cap(Duration length) {
         Duration left = end.remaining();
         return length.compareTo(left) < 0 ? length : left;

@@ -67,7 +67,7 @@ public record ClientSettings(ConfigDocument document, InputNames names) {
         return user != null && password != null ? user + ":" + password : text(section, "auth");
     }
 
-    /// The first available DCS section that is configured.
+    /// Returns the name of the first available DCS backend that has a section in the configuration.
     ///
     /// @throws ClientException when there is none
     public String storeSection(List<String> available) {

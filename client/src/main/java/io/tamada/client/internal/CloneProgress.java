@@ -21,27 +21,31 @@ final class CloneProgress {
 
     private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
 
-    /// Without an ID, a member that appears unchanged for this long may not have begun yet.
+    /// If there is no operation ID, a member that still appears to be running may not have begun
+    /// yet. After this time, its clone is assumed to have ended unobserved.
     private static final Duration START_MAX = Duration.ofSeconds(10);
 
-    /// @param operation null if it was not asked for
-    /// @param status read after the operation
+    /// The responses of the member to one poll.
+    ///
+    /// @param operation the response to `GET /operations/ID`; null if it was not requested
+    /// @param status the member's status, read after the operation
     record Answer(@Nullable RestReply operation, MemberReport status) {}
 
     private final ClusterAccess access;
     private final MemberStatus member;
     private final Deadline startDue;
 
-    /// Null while the member responds.
+    /// When the wait for an unreachable member ends; null while the member responds.
     private @Nullable Deadline answerDue;
 
-    /// The ID, while its result is outstanding.
+    /// The operation ID; null if there is none, or once the result has been received.
     private @Nullable Long operation;
 
     private boolean cloned;
     private boolean begun;
 
-    /// An agent that was restarted may have dropped the request, and started the old data.
+    /// Whether the agent may have been restarted. It may then have dropped the request, and started
+    /// PostgreSQL with the old data.
     private boolean interrupted;
 
     private String work = "";
@@ -69,7 +73,7 @@ final class CloneProgress {
                 access.api().get(member, "patroni").report());
     }
 
-    /// Returns null while the operation goes on.
+    /// Processes one poll, and returns the result; null while the reinitialization is in progress.
     @Nullable OperationResult update(Answer answer) {
         MemberReport status = answer.status();
         work = Objects.requireNonNullElse(status.work(), status.state());
@@ -111,7 +115,8 @@ final class CloneProgress {
         return operation == null && (begun || startDue.hasPassed()) ? inferred(status) : null;
     }
 
-    /// A member whose clone failed also returns to running, with its old data.
+    /// Infers the result for a member that is running again. That state alone is no proof of
+    /// success: after a failed clone, a member runs again with its old data.
     private OperationResult inferred(MemberReport running) {
         if (running.alarms().stream().anyMatch(a -> a.is(AlarmCode.REINIT_FAILED))) {
             return failed(running.alarm());

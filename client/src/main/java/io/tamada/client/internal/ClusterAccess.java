@@ -38,7 +38,8 @@ public record ClusterAccess(
         Sleeper sleeper,
         ProgressListener progress) {
 
-    /// As long as the members wait for each other in an election.
+    /// The timeout for a member's status. The members use the same one for each other in an
+    /// election.
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration PATCH_TIMEOUT = Duration.ofSeconds(30);
@@ -48,7 +49,7 @@ public record ClusterAccess(
         api = api.within(dcs);
     }
 
-    /// Returns the context of one call, whose time begins now.
+    /// Returns the context of one call, whose timeout starts now.
     ///
     /// @param timeout null for none
     public ClusterAccess limited(@Nullable Duration timeout) {
@@ -107,7 +108,7 @@ public record ClusterAccess(
         return facts(List.of(member)).getFirst();
     }
 
-    /// Asks the members of a group that was just read, and judges it.
+    /// Asks the members of a group that was just read, and returns its health.
     public ClusterHealth health(GroupView group) {
         return ClusterHealth.of(healthFacts(group), group.fromDcs() ? dcs.voters() : null);
     }
@@ -117,7 +118,8 @@ public record ClusterAccess(
                 dcs.name(), group.view(), group.settings(), group.fromDcs(), this::reports);
     }
 
-    /// Asks some members of a group for their positions of this moment, which a plan needs.
+    /// Collects the facts for a plan, and asks the selected members for their current WAL
+    /// positions.
     public HealthFacts survey(GroupView group, Predicate<MemberName> asked) {
         return new HealthFacts(
                 dcs.name(),
@@ -127,9 +129,11 @@ public record ClusterAccess(
                 Survey.of(group.view(), asked, members -> reports(members, HealthFacts.FRESH)));
     }
 
-    /// Plans an operation on members, who may be in different Citus groups.
+    /// Plans an operation on members that may be in different Citus groups. The first refusal is
+    /// returned; otherwise the consequences of all groups are combined.
     ///
-    /// @param plan takes the names of the members in one group
+    /// @param plan computes the plan for one group from its facts and the names of the chosen
+    ///   members in it
     public Plan plan(
             List<GroupView> groups,
             List<MemberStatus> members,
@@ -158,11 +162,11 @@ public record ClusterAccess(
         return api.getAll(members, path, REPORT_TIMEOUT).stream().map(RestReply::report).toList();
     }
 
-    /// Waits until a condition holds. Every operation waits here.
+    /// Waits until a condition holds. All operations use this method to wait.
     ///
     /// The condition is tested whenever the DCS reports a change, which includes each new state of
-    /// a member. It is also tested at the interval, because a hint can be lost, and because only a
-    /// member's REST API shows some things.
+    /// a member. It is also tested at the interval, because a notification can be lost, and because
+    /// some things are visible only in a member's REST API.
     ///
     /// @return false on timeout or interruption
     public boolean await(
@@ -177,7 +181,8 @@ public record ClusterAccess(
         if (condition.getAsBoolean()) {
             return true;
         }
-        // The first permit stands for the changes before the subscription.
+        // The initial permit causes one more test, in case something changed before the
+        // subscription.
         Semaphore changed = new Semaphore(1);
         try (Subscription _ =
                 dcs.watch(hint -> {

@@ -64,7 +64,7 @@ public final class ClusterDcs implements AutoCloseable {
     private final AtomicBoolean closed;
     private final CallLimit limit;
 
-    /// Whether a read of this call has found the cluster.
+    /// Whether this call has already found the cluster in the DCS.
     private volatile boolean found;
 
     /// @param connections released when this is closed
@@ -153,8 +153,8 @@ public final class ClusterDcs implements AutoCloseable {
         return read(addressed());
     }
 
-    /// Every operation begins with this check. It reads the DCS unless this call has already found
-    /// the cluster.
+    /// Checks that the cluster exists. Every operation begins with this check, which reads the DCS
+    /// unless this call has already found the cluster.
     ///
     /// @throws ClientException.InvalidRequest if the cluster does not exist
     public void requireCluster() {
@@ -226,7 +226,8 @@ public final class ClusterDcs implements AutoCloseable {
         }
     }
 
-    /// Returns who must answer at a member's address, as of the last read of its group.
+    /// Returns the identity that the agent at a member's address must have, according to the last
+    /// read of its group.
     MemberIdentity identity(MemberStatus member) {
         ClusterView own =
                 lastRead.values().stream()
@@ -257,8 +258,8 @@ public final class ClusterDcs implements AutoCloseable {
                 "Could not read the DCS: " + text, new IOException(problem));
     }
 
-    /// A client cannot tell a lost DCS from one that is starting, so it leaves the advice to
-    /// recreate the DCS to the members' alarms.
+    /// Describes an outage. A client cannot distinguish a DCS that is lost for good from one that
+    /// is starting, so only the members' alarms advise recreating it.
     private static String outage(Finding finding) {
         return finding.code().equals(AlarmCode.DCS_NO_MAJORITY)
                 ? finding.message() + "; start their agents or repair the network"
@@ -362,8 +363,9 @@ public final class ClusterDcs implements AutoCloseable {
                                 "This DCS is not embedded in the members; manage its servers with its own tools"));
     }
 
-    /// The first call loads about five times as much code as opening the client did. On an
-    /// overloaded host, that alone would use up the timeout.
+    /// Returns the deadline of a DCS request. It is extended if opening the DCS client was slow:
+    /// the first request loads about five times as much code, and on an overloaded host that alone
+    /// would use up the timeout.
     static Deadline deadline(
             ClientSettings settings, TimeSource time, CallLimit limit, long openingNanos) {
         Duration loading = Duration.ofNanos(Math.min(10 * openingNanos, LOADING_MAX.toNanos()));

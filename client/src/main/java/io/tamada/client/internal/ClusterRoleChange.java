@@ -29,11 +29,12 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
 
     private static final Duration POLL = Duration.ofSeconds(1);
 
-    /// Longer than a restart with crash recovery takes on most hosts. The role change continues
-    /// after this timeout.
+    /// How long to wait for the new role. That is longer than a restart with crash recovery takes
+    /// on most hosts. The role change continues after this timeout.
     private static final Duration WAIT_MAX = Duration.ofMinutes(15);
 
-    /// How long the other site may take to show the last WAL, once this cluster is a standby.
+    /// How long the other site may take to confirm the last WAL, after this cluster has become a
+    /// standby cluster.
     private static final Duration HANDOVER_MAX = Duration.ofSeconds(20);
 
     /// Converts a source to the `standby_cluster` section.
@@ -62,10 +63,11 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
         }
     }
 
-    /// Returns the current leader.
+    /// Checks that the change is possible, and returns the current leader.
     ///
-    /// @throws InvalidRequest if there is no leader, it has the requested role but not for the same
-    ///   purpose, or it is to be demoted and is not running
+    /// @throws InvalidRequest if there is no leader; if it already has the requested role, but the
+    ///   opposite change is in progress or it follows another source; or if it is to be demoted and
+    ///   is not running as a primary
     public MemberStatus validate(GroupView view) {
         MemberStatus leader = view.leader();
         if (leader == null) {
@@ -114,8 +116,8 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
     /// Waits until the leader runs in its new role and the previous leader is running. A demotion
     /// fails if its shutdown checkpoint was not archived, or has not reached the other site.
     ///
-    /// @param sent the result of the request. If an earlier call has made it, its failure is
-    ///   reported again
+    /// @param sent the result of the request. If an earlier call has already made the change, a
+    ///   failure of that change is reported again
     public OperationResult await(MemberName previousLeader, OperationResult sent) {
         Course course = new Course(previousLeader, sent);
         boolean _ = access.await("Waiting for the " + noun(), WAIT_MAX, POLL, course::hasEnded);
@@ -128,7 +130,7 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
                                 .formatted(noun()));
     }
 
-    /// What the DCS has shown of the change.
+    /// Follows the role change in the DCS, and reports its progress.
     private final class Course {
         private final MemberName previousLeader;
         private final OperationResult sent;
@@ -172,7 +174,8 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
             }
         }
 
-        /// Returns null while the other site has time left.
+        /// Returns a failure if the other site has not confirmed the last WAL in time; null until
+        /// then.
         private @Nullable OperationResult overdue(MemberStatus leader) {
             if (handoverDue == null) {
                 handoverDue = Deadline.after(access.time(), HANDOVER_MAX);

@@ -13,14 +13,16 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Follows one member until it has applied the configuration, and its key shows which changes need
-/// a restart.
+/// Follows one member until it has applied the configuration, and its member key shows which
+/// changes need a restart.
 ///
-/// A member reports that in `GET /live`. Patroni and earlier releases do not, but apply what one
-/// cycle has read from the DCS before they begin the next.
+/// A member reports this in `GET /live`. Patroni and earlier releases do not. For them it is
+/// inferred from their HA cycles: they apply what one cycle has read from the DCS before they begin
+/// the next.
 final class ConfigProgress {
 
-    /// A server in another state has no pending restart, and gets the configuration when it starts.
+    /// The states in which a member is waited for. A server in another state has no pending
+    /// restart, and gets the configuration when it starts.
     private static final Set<String> UP =
             Set.of(
                     PostgresState.RUNNING.text(),
@@ -30,22 +32,26 @@ final class ConfigProgress {
     private static final Set<String> REJECTIONS =
             Set.of("configuration_rejected", "setting_rejected");
 
-    /// The read before the wait, one that has seen the configuration, and that of the next cycle.
+    /// How many different values of `dcs_last_seen` show that the configuration is applied: the DCS
+    /// read before the wait, one that has seen the configuration, and that of the next cycle.
     private static final int READS = 3;
 
-    /// Patroni also reads the DCS for `GET /cluster`, and earlier releases try a configuration in
-    /// the background. So they get `loop_wait` and this much, however often they have read it.
+    /// Members that do not report the applied configuration get at least `loop_wait` plus this
+    /// time, however often they have read the DCS. Patroni also reads the DCS for `GET /cluster`,
+    /// and earlier releases try a configuration in the background.
     private static final Duration APPLYING = Duration.ofSeconds(5);
 
-    /// What a member has said.
+    /// The result of polling a member once.
     sealed interface Answer {}
 
     private record Silent(String problem) implements Answer {}
 
     private record Reported(ConfigDocument live) implements Answer {}
 
-    /// @param config the dynamic configuration that it has read; null if it was not asked or did
-    ///   not say
+    /// The status of a member that does not report which configuration it has applied.
+    ///
+    /// @param config the dynamic configuration that it has read; null if it was not requested or
+    ///   not returned
     private record Unreported(MemberReport status, @Nullable ConfigDocument config)
             implements Answer {}
 
@@ -56,7 +62,8 @@ final class ConfigProgress {
     private boolean ended;
     private @Nullable String doubt;
 
-    /// @param needsProof false to wait only if the member shows that it is behind
+    /// @param needsProof true to wait until the member confirms the configuration; false to wait
+    ///   only if it shows that it has not applied it yet
     ConfigProgress(ClusterAccess access, MemberStatus member, boolean needsProof) {
         this.access = access;
         this.member = member;
@@ -73,7 +80,8 @@ final class ConfigProgress {
         return ended;
     }
 
-    /// Returns why the member is not known to have applied the configuration; null if it is.
+    /// Returns why the member is not known to have applied the configuration; null if there is no
+    /// such doubt.
     @Nullable String doubt() {
         return ended
                 ? doubt
@@ -104,8 +112,10 @@ final class ConfigProgress {
                 : null;
     }
 
-    /// @param group as read after the answer
-    /// @param waited since the wait began
+    /// Processes one poll of the member.
+    ///
+    /// @param group the state of the DCS, read after the poll
+    /// @param waited the time since the wait began
     void update(Answer answer, GroupView group, Duration waited) {
         member = Objects.requireNonNullElse(group.view().member(member.name()), member);
         ended =
@@ -159,7 +169,7 @@ final class ConfigProgress {
                     || (published
                             && (config == null || config.equals(group.settings().document())));
         }
-        // An old Patroni does not report its reads.
+        // Old Patroni versions do not report `dcs_last_seen`.
         return published
                 && (read == null || reads.size() >= READS)
                 && waited.compareTo(group.settings().timings().loopWait().plus(APPLYING)) >= 0;

@@ -11,16 +11,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 
-/// Waits until members have applied the configuration, for an operation that reads their pending
-/// restarts.
+/// Waits until members have applied the configuration, for an operation that depends on their
+/// pending restarts.
 ///
-/// Proof takes a Patroni member up to two cycles. An operation needs it before it leaves a member
-/// out. A member that it restarts anyway is waited for only if it shows that it is behind.
+/// Getting a confirmation from a Patroni member takes up to two HA cycles. So it is required only
+/// for a member that the operation would skip. A member that is restarted anyway is waited for only
+/// if it shows that it has not applied the configuration yet.
 public final class ConfigWait {
 
     private static final Duration POLL = Duration.ofMillis(500);
 
-    /// Added to two cycles, for the trial of a configuration on a busy host.
+    /// The timeout is two HA cycles plus this time, in which a busy host can try the configuration.
     private static final Duration SLACK = Duration.ofSeconds(30);
 
     private record Group(GroupView seen, List<ConfigProgress> members) {}
@@ -90,7 +91,8 @@ public final class ConfigWait {
                 .toList();
     }
 
-    /// Returns success, or an unknown result with the members that are in doubt.
+    /// Returns success, or an unknown outcome that names the members that have not confirmed the
+    /// configuration.
     public OperationResult result() {
         List<String> doubts =
                 groups.stream()
@@ -103,7 +105,8 @@ public final class ConfigWait {
                 : Results.unknown(Reason.NOT_READY, Changed.NO, String.join("; ", doubts));
     }
 
-    /// Passes the doubts to the progress listener, for an operation that goes on in spite of them.
+    /// Warns of the members that have not confirmed the configuration, for an operation that
+    /// continues anyway.
     public void warn() {
         OperationResult result = result();
         if (!result.isSuccess()) {

@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
 public record GroupView(
         @Nullable Integer group, ClusterView view, ClusterSettings settings, boolean fromDcs) {
 
-    /// Without the DCS, the role of the member that last held the leader key, if nobody leads now.
+    /// The role of the member that last held the leader key. It is used only while the DCS is
+    /// unavailable and there is no leader.
     static final String LAST_LEADER = "last_leader";
 
     static GroupView of(@Nullable Integer group, ClusterView view) {
-        // Without a configuration in the DCS, the members obey the pause in their own copies.
+        // If the DCS has no configuration, the members use the pause setting of their local copies.
         boolean paused = view.members().values().stream().anyMatch(MemberStatus::paused);
         ConfigDocument config =
                 view.config() != null
@@ -46,7 +47,7 @@ public record GroupView(
                 || !(view.initialization() instanceof Initialization.Absent);
     }
 
-    /// Like [#exists], but a key that an incomplete removal has left is enough.
+    /// Like [#exists], but also true if only the keys of an incomplete removal remain.
     public boolean hasKeys() {
         return exists()
                 || !view.status().equals(ClusterStatus.UNKNOWN)

@@ -29,10 +29,11 @@ import java.util.stream.Stream;
 /// Runs all [ClusterCheck]s for `tamadactl doctor`, and adds what only a client can measure.
 public final class HealthCheck {
 
-    /// Many reads must fit into one lease renewal interval.
+    /// A DCS latency above this causes a warning, because many requests must fit into one lease
+    /// renewal interval.
     private static final Duration SLOW_STORE = Duration.ofMillis(250);
 
-    /// A slower response is too imprecise for measuring a clock.
+    /// A response that takes longer than this is too imprecise to measure a member's clock.
     private static final Duration CLOCK_PROBE_MAX = Duration.ofSeconds(1);
 
     /// The result for one group.
@@ -82,7 +83,7 @@ public final class HealthCheck {
         return new Report(health, found);
     }
 
-    /// Checks a group that its agents have reported.
+    /// Checks a group while the DCS is unavailable, from what its agents have reported.
     public static Report withoutDcs(ClusterAccess access, GroupView view, ClientException outage) {
         ClusterHealth health = access.health(view);
         List<Verdict> found =
@@ -91,7 +92,8 @@ public final class HealthCheck {
         return new Report(health, found);
     }
 
-    /// Returns one result for each cause, which also names what follows from it.
+    /// Returns one verdict for each cause of bad health. Its text includes the probable
+    /// consequences.
     private static List<Verdict> causes(ClusterHealth health) {
         List<Verdict> found = new ArrayList<>();
         health.causes()
@@ -143,7 +145,8 @@ public final class HealthCheck {
                 : Verdict.ok("store", took);
     }
 
-    /// A member's note can also be a reason of the verdict, and is then reported only as that.
+    /// Returns whether the finding is also a reason of the health verdict, as a member's note can
+    /// be. It is then reported only once, as a reason.
     private static boolean isReason(Finding finding, ClusterHealth health) {
         return health.reasons().stream()
                 .anyMatch(reason ->

@@ -15,7 +15,7 @@ public final class HealthWait {
 
     private static final Duration POLL = Duration.ofMillis(500);
 
-    /// However short the wait, there is time for one verdict.
+    /// The minimum time for the call, so that even a very short wait can check the health once.
     private static final Duration VERDICT = Duration.ofSeconds(5);
 
     private final ClusterAccess access;
@@ -25,7 +25,7 @@ public final class HealthWait {
         this.access = access;
     }
 
-    /// @param callTimeout that of the client; null for none
+    /// @param callTimeout the client's timeout; null for none
     public static OperationResult await(
             ClusterAccess shared, Duration limit, @Nullable Duration callTimeout) {
         Duration own = limit.compareTo(VERDICT) > 0 ? limit : VERDICT;
@@ -58,7 +58,8 @@ public final class HealthWait {
         } catch (ClientException.Unavailable e) {
             seen = Errors.text(e);
         }
-        // A verdict that the timeout has cut short would blame members that are well.
+        // Keep the previous verdict if the timeout has cut this check short, because healthy
+        // members would appear unreachable in it.
         if (healthy || last.isEmpty() || !access.dcs().limit().hasPassed()) {
             last = seen;
         }

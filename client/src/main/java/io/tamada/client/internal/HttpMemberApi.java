@@ -38,10 +38,11 @@ import org.jspecify.annotations.Nullable;
 /// [MemberApi] over HTTP. Slow calls report their progress to the listener.
 public final class HttpMemberApi implements MemberApi, AutoCloseable {
 
-    /// These reads need no permission, and show whether the published address works.
+    /// The status endpoints. They need no permission, and are always requested at the published
+    /// address, to show whether it works.
     private static final Set<String> STATUS = Set.of("patroni", "health", "live");
 
-    /// Any member executes these for the whole cluster.
+    /// The endpoints that act on the whole cluster, and that any member can serve.
     private static final Set<String> CLUSTER_WIDE = Set.of("config", "switchover", "failover");
 
     private final RestAccess access;
@@ -116,7 +117,8 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                     && path != null
                     && CLUSTER_WIDE.contains(path)
                     && !wanted.systemId().isEmpty()) {
-                // An overlay network hides the source of every request between two members.
+                // On an overlay network, the member cannot see that the request comes from another
+                // member's host, and denies it. Send it to the local member instead.
                 MemberIdentity anyMember =
                         new MemberIdentity(wanted.scope(), "", wanted.systemId());
                 reply =
@@ -129,7 +131,9 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         };
     }
 
-    /// The right member may have the wrong data, which an operator must be able to replace.
+    /// Returns whether the response comes from another agent than the intended one. The system
+    /// identifier is not compared: the right member may have the wrong data, and an operator must
+    /// be able to replace that.
     private static boolean isFromAnother(RestReply reply, MemberIdentity wanted) {
         return reply instanceof RestReply.Answered(int status, String body, _)
                 && (status == MemberIdentity.MISDIRECTED
@@ -253,8 +257,9 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         }
     }
 
-    /// Returns a line that waits for each response. A command has not been sent if a read before it
-    /// gets no response.
+    /// Returns a blocking transport for [MemberLogin]. The login may send a GET before a command;
+    /// if that GET fails, the member is reported as unreachable, because the command has not been
+    /// sent.
     private MemberLogin.Line line(
             HttpLine http, HttpRequest request, MemberStatus member, Duration timeout) {
         return each -> {

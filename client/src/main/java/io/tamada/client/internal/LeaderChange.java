@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
 ///   since
 public record LeaderChange(ClusterAccess access, GroupView view) {
 
-    /// The member responds within twice the greater of this and `loop_wait`.
+    /// A member responds to the request within twice this time, or twice `loop_wait` if that is
+    /// longer.
     private static final Duration ROUND = Duration.ofSeconds(10);
 
     private static final Duration SLACK = Duration.ofSeconds(30);
@@ -59,8 +60,9 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         return request.candidate() == null ? null : Sites.named(request.candidate());
     }
 
-    /// Returns whether the member that an immediate request names serves as the leader. For a site,
-    /// it must be the only candidate there.
+    /// Returns whether an immediate request is already fulfilled, because its candidate is the
+    /// running leader. A request for a site is fulfilled if the leader is in that site and no other
+    /// candidate is.
     ///
     /// @throws InvalidRequest if that member holds the leader key, but may be about to lose it
     public boolean hasLeader(SwitchoverRequest request) {
@@ -82,7 +84,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         if (!leader.isRunning() || leader.knownRole().orElse(null) != role) {
             throw new InvalidRequest(Reason.NOT_READY, leadsAlready());
         }
-        // The keys of a lost host remain until they expire.
+        // Ask the leader itself, because the keys of a failed host remain until they expire.
         if (!access.facts(leader).answered()) {
             throw new InvalidRequest(Reason.UNREACHABLE, leadsAlready() + ", but is unreachable");
         }
@@ -102,7 +104,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                 .formatted(view.leaderName(), access.dcs().name());
     }
 
-    /// Returns the request as the DCS holds it.
+    /// Converts the request to the value of the failover key.
     ///
     /// @throws InvalidRequest if there is no leader, or the maximum gap is invalid
     public FailoverRequest toStore(SwitchoverRequest request) {
@@ -138,8 +140,8 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         return SwitchoverDryRun.of(access.survey(view, _ -> true), now, access.dcs().readLatency());
     }
 
-    /// Returns the result of a refusal that `patronictl` would get from the leader; null for
-    /// another plan.
+    /// If the plan is a refusal that Patroni's leader would make, returns it with the status and
+    /// text that `patronictl` would get. Returns null for any other plan.
     public static @Nullable OperationResult relayed(Plan plan) {
         return plan instanceof Plan.Refused(ErrorCode code, String message, var patroni)
                         && patroni != null
@@ -153,7 +155,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
                 : null;
     }
 
-    /// Sends a request that has been planned, and follows nothing.
+    /// Sends a request that has been planned. It does not wait beyond the member's response.
     public OperationResult send(FailoverRequest request) {
         Map<String, Object> body = new LinkedHashMap<>();
         if (request.site() != null) {
@@ -199,9 +201,10 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         };
     }
 
-    /// Follows an immediate request to its end. One in the DCS has not been looked at yet, a member
-    /// may stop waiting before the end, and it reports success also if another than the candidate
-    /// leads.
+    /// Waits until an immediate request has ended, and checks its result. The response alone is not
+    /// enough: a request that was written to the DCS has not been processed yet, a member may
+    /// respond before the end, and it reports success even if a member other than the candidate has
+    /// become the leader.
     public OperationResult await(OperationResult sent, FailoverRequest request) {
         if (request.isScheduled() || sent.outcome() == Outcome.REFUSED) {
             return sent;
@@ -263,7 +266,8 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         return (loopWait.compareTo(ROUND) > 0 ? loopWait : ROUND).multipliedBy(2).plus(SLACK);
     }
 
-    /// The response contains no reason, but the journal of a Tamada member does.
+    /// Returns why the request was abandoned; empty if that is unknown. The response contains no
+    /// reason, but the journal of a Tamada member does.
     private String reason(MemberStatus member, Instant requested) {
         try {
             String reason =

@@ -16,10 +16,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// The member whose configuration the client has read, if it admits only the members' hosts.
+/// The member whose configuration file the client has read, if its REST API accepts commands only
+/// from the members' hosts.
 ///
-/// In a container, a request to the member's own published address arrives from the gateway, like
-/// those of strangers. A request to `restapi.listen` arrives from the member's host.
+/// In a container, a request to the member's own published address arrives from the gateway, like a
+/// request from outside, and is denied. A request to `restapi.listen` arrives from the member's
+/// host, and is accepted.
 ///
 /// @param listen the value of `restapi.listen`
 /// @param published the value of `restapi.connect_address`

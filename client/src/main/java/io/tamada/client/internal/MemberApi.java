@@ -20,7 +20,7 @@ public interface MemberApi {
             @Nullable Object body,
             Duration timeout);
 
-    /// Returns an API that treats a member as unreachable if another has taken its address.
+    /// Returns an API that treats a member as unreachable if another agent responds at its address.
     default MemberApi within(ClusterDcs cluster) {
         return this;
     }

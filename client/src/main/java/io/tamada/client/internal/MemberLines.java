@@ -35,17 +35,18 @@ public final class MemberLines implements AutoCloseable {
 
     private static int checksum(@Nullable String file) {
         try {
-            // A pipe can be read only once.
+            // Skip a pipe, because it can be read only once.
             return file != null && Files.isRegularFile(Path.of(file))
                     ? Arrays.hashCode(InputReader.bytes(Path.of(file)))
                     : 0;
         } catch (IOException | InvalidPathException _) {
-            // The first use of the file reports this.
+            // The error is reported when the file is first used.
             return 0;
         }
     }
 
-    /// Whether the other has the same settings, and no certificate file was renewed in between.
+    /// Returns whether `other` has the same settings, and found the same contents in the
+    /// certificate files.
     boolean hasSameAccess(MemberLines other) {
         return access.equals(other.access) && certificates.equals(other.certificates);
     }
@@ -71,8 +72,8 @@ public final class MemberLines implements AutoCloseable {
         return published;
     }
 
-    /// Returns the client for the address at which the local member listens, which its certificate
-    /// need not name.
+    /// Returns the client for the local member's `restapi.listen` address. It does not verify the
+    /// host name, because the certificate need not include that address.
     synchronized HttpLine local() {
         HttpLine _ = published();
         if (local == null) {

@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Restart and reload of members. The messages are those of `patronictl`.
+/// Restarts and reloads members. The messages are those of `patronictl`.
 public record MemberOperations(ClusterAccess access) {
 
     private static final Pattern VERSION = Pattern.compile("[1-9]\\d+\\.\\d+|\\d\\.\\d+\\.\\d+");
@@ -38,7 +38,7 @@ public record MemberOperations(ClusterAccess access) {
     /// After this time a standby is restarted even if it has not caught up.
     private static final Duration REPLAY_TIMEOUT = Duration.ofMinutes(1);
 
-    /// Longer than a member waits for the outcome of its reload.
+    /// The response timeout of a reload. It is longer than the member itself waits for the result.
     private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(25);
 
     private static final OperationResult NOTHING_TO_RESTART =
@@ -99,7 +99,7 @@ public record MemberOperations(ClusterAccess access) {
     /// affect the others too.
     public OperationResult restartInOrder(List<RestartOrder> entries, RestartCall request) {
         OperationResult worst = NOTHING_TO_RESTART;
-        // For each member with pending changes, whether it has restarted with them.
+        // The results so far for the members with pending changes: true if one has restarted.
         Set<Boolean> tries = new HashSet<>();
         List<RestartOrder> left = new ArrayList<>(entries);
         while (!left.isEmpty()) {
@@ -188,8 +188,9 @@ public record MemberOperations(ClusterAccess access) {
                 : member.isRunning() && !report.state().equals(PostgresState.RUNNING.text());
     }
 
-    /// A standby learns from the WAL that its primary has lowered a parameter. Restarted earlier,
-    /// it would keep the old value.
+    /// Waits until a standby has replayed the WAL up to this position. A standby learns from the
+    /// WAL that its primary has lowered a parameter; if it restarted earlier, it would keep the old
+    /// value.
     private void awaitReplay(MemberStatus standby, Lsn position) {
         boolean _ =
                 position.isZero()
@@ -214,7 +215,8 @@ public record MemberOperations(ClusterAccess access) {
         };
     }
 
-    /// Patroni and release 0.6.0 only accept the request.
+    /// Reloads a member's configuration file. Patroni and release 0.6.0 only accept the request,
+    /// and do not report its result.
     public OperationResult reload(MemberStatus member, Duration loopWait, boolean wait) {
         boolean awaited = wait && member.software() != null;
         RestReply reply =

@@ -31,7 +31,8 @@ public final class MemberRemoval {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RELEASE_TIMEOUT = Duration.ofMinutes(1);
 
-    /// The default `wal_sender_timeout`, for which the leader still lists a host that is lost.
+    /// Added to the timeout of the removal. The leader still lists a failed standby until
+    /// `wal_sender_timeout` has passed, and this is its default.
     private static final Duration SLACK = Duration.ofMinutes(1);
 
     private final ClusterAccess access;
@@ -52,7 +53,8 @@ public final class MemberRemoval {
         settling = Deadline.after(access.time(), StoreServerRemoval.UNREACHABLE_TIMEOUT);
     }
 
-    /// Returns a message if nothing is left of the member, and otherwise null.
+    /// Checks that the removal is possible. Returns a message if the member has already been
+    /// removed completely, and otherwise null.
     ///
     /// @throws InvalidRequest if no wait would make the removal possible
     public @Nullable String validate(GroupView view) {
@@ -66,9 +68,9 @@ public final class MemberRemoval {
                             ClusterAccess.names(view.members()),
                             advice(plan));
         }
-        // The leader is asked last. Its refusal of the password must come before anything is
-        // changed, and before the advice to stop the member. A request without a name has no
-        // effect.
+        // The request to the leader is the last step of the removal. Test the credentials now, so
+        // that a denial is reported before anything is changed, and before the advice to stop the
+        // member. A request without a member name has no effect.
         MemberStatus leader = view.leader();
         if (leader != null && leader.software() != null) {
             RestReply trial = release(leader, "", MemberApi.SHORT);
@@ -82,7 +84,8 @@ public final class MemberRemoval {
         return null;
     }
 
-    /// Consul lets a key expire after up to twice its time.
+    /// Removes the member. The timeout allows for twice `ttl`, because Consul can take that long to
+    /// expire a key.
     public OperationResult run(ClusterSettings settings) {
         Duration timeout =
                 settings.timings()
@@ -109,7 +112,7 @@ public final class MemberRemoval {
         return Results.after(changed, result);
     }
 
-    /// @return whether the removal has ended
+    /// Takes the next step, and returns whether the removal has ended.
     private boolean advance() {
         try {
             return take(observe(access.dcs().read()));
@@ -164,6 +167,8 @@ public final class MemberRemoval {
                         Refusal.reason(wait.otherwise().code()), wait.otherwise().message());
     }
 
+    /// Records the result of a write.
+    ///
     /// @return false if the DCS has refused the write
     private boolean sent(WriteResult write) {
         note(
@@ -178,7 +183,8 @@ public final class MemberRemoval {
         return !(write instanceof WriteResult.Refused);
     }
 
-    /// The leader may not have seen yet what this client has, so most refusals are tried again.
+    /// Asks the leader to release the member's slots, and returns whether the removal has ended.
+    /// The leader's view of the DCS may be older than this client's, so most refusals are retried.
     private boolean releaseSlots(MemberStatus leader) {
         RestReply reply = release(leader, name.value(), RELEASE_TIMEOUT);
         int status = reply.statusOrZero();

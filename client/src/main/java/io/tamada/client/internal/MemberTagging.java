@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a [TagChange] from a client, which writes to the DCS itself. It thus works while no member
-/// runs.
+/// Runs a [TagChange] from the client. The client writes to the DCS itself, so the change works
+/// even if no member is running.
 public final class MemberTagging implements TagChange.Cluster {
 
     private static final Duration POLL = Duration.ofMillis(250);

@@ -22,6 +22,8 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
     private static final String LEADER_UNREACHABLE =
             "the leader's agent does not respond, so another member may be promoted";
 
+    /// Sends the change to a member, and tries the others if it is unreachable.
+    ///
     /// @param confirmation runs after a warning of split-brain; it throws to cancel
     public OperationResult request(GroupView before, Runnable confirmation) {
         if (!on && before.leaderName() == null) {
@@ -75,7 +77,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                     if (lost.changed() == Changed.NO) {
                         throw cancelled;
                     }
-                    // The leader has the request, so the cluster may not stay paused.
+                    // The leader may have received the request, so the cluster may not stay paused.
                     break;
                 }
             }
@@ -90,7 +92,8 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
         return lost;
     }
 
-    /// If the DCS has lost the configuration, only a paused member can end the pause.
+    /// Returns the members to send the request to, leader first. If the DCS has lost the
+    /// configuration, only a paused member can end the pause.
     private List<MemberStatus> recipients(GroupView group) {
         return group.leaderFirst().stream()
                 .filter(member -> on || group.view().config() != null || member.paused())
@@ -113,9 +116,9 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
         return on ? "pause" : "resume";
     }
 
-    /// Waits until every member has published the new state or lost its key. A cycle can take
-    /// longer than `loop_wait`, but within `ttl` a member does one or the other. Where keys outlast
-    /// that, a member whose key has not changed at all is considered down.
+    /// Waits until every member has published the new pause state or lost its key. An HA cycle can
+    /// take longer than `loop_wait`, but one of the two happens within `ttl`. In a DCS whose keys
+    /// expire later than that, a member whose key has not changed at all is considered down.
     ///
     /// @param sent the result of the request, which an earlier call may have made
     public OperationResult await(GroupView before, OperationResult sent) {

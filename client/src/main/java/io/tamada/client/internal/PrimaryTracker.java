@@ -26,8 +26,8 @@ import java.util.WeakHashMap;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// The one [ClusterWatcher] of a client's data sources. It learns from the DCS as well as from the
-/// REST API, so it works while either is unreachable.
+/// Holds the [ClusterWatcher] that all data sources of one client share. The watcher gets the
+/// primary from both the DCS and the REST API, so it keeps working if one of them is unreachable.
 public final class PrimaryTracker implements AutoCloseable {
 
     /// Lets the data source, which is in another package, find the tracker without public API.
@@ -51,7 +51,8 @@ public final class PrimaryTracker implements AutoCloseable {
         }
     }
 
-    /// If the configuration is that of a member, that member is known even without the DCS.
+    /// If the configuration is that of a member, that member's addresses are known even without the
+    /// DCS.
     public PrimaryTracker(String scope, @Nullable Integer group, ClientSettings settings) {
         this.scope = scope;
         boolean sameCluster =
@@ -76,7 +77,7 @@ public final class PrimaryTracker implements AutoCloseable {
         return Objects.requireNonNull(OF_CLIENT.get(client));
     }
 
-    /// Is told what a DCS watch has seen.
+    /// Receives the states that a DCS watch reads.
     public interface Listener {
         void accept(ClusterState state, @Nullable SystemId systemId);
     }
@@ -86,7 +87,7 @@ public final class PrimaryTracker implements AutoCloseable {
         Subscription watch(Listener listener);
     }
 
-    /// @param dcs must not refer to the client, which could then never be collected
+    /// @param dcs must not refer to the client, which could then never be garbage-collected
     public synchronized void register(ClusterClient client, Source dcs) {
         source = dcs;
         OF_CLIENT.put(client, this);

@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out why a member has not carried out a command. Has no side effects.
+/// Converts a member's error response into an error code or an operation result. Has no side
+/// effects.
 public final class Refusal {
 
-    /// Patroni and release 0.6.0 send no code, and the status 503 for all of these. Their words
-    /// cannot change any more.
+    /// The texts by which errors without a code are recognized. Patroni and release 0.6.0 send no
+    /// code, and the status 503 for all of these. The texts are already released, and so will not
+    /// change.
     private static final List<Map.Entry<String, ErrorCode>> WORDS =
             List.of(
                     Map.entry("restart failed", ErrorCode.FAILED),
@@ -32,7 +34,7 @@ public final class Refusal {
 
     private Refusal() {}
 
-    /// Returns null for a success, and without a response.
+    /// Returns the error code of a response; null for a success, or if there was no response.
     public static @Nullable ErrorCode code(RestReply reply) {
         if (!(reply instanceof RestReply.Answered answer) || answer.isSuccess()) {
             return null;
@@ -84,7 +86,8 @@ public final class Refusal {
         };
     }
 
-    /// The codes that mean that nothing was changed have a reason of the same name.
+    /// Converts an error code that means that nothing was changed. Each such code has a reason of
+    /// the same name.
     static Reason reason(ErrorCode code) {
         return Reason.valueOf(code.name());
     }

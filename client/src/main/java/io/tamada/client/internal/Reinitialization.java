@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Replaces the data of standbys with a new clone. It is for one operation.
+/// Replaces the data of standbys with a new clone. An instance serves one operation.
 public final class Reinitialization {
 
     private static final Duration POLL = Duration.ofSeconds(1);
@@ -30,10 +30,12 @@ public final class Reinitialization {
         this.access = access;
     }
 
-    /// Reports each request to the progress listener.
+    /// Requests the reinitialization of one member, and reports the response to the progress
+    /// listener.
     ///
     /// @param force cancels the member's running task
-    /// @param cancelsTask is asked whether to force a member that runs another task
+    /// @param cancelsTask decides whether to repeat the request with `force` if the member is busy
+    ///   with another task
     public OperationResult begin(
             MemberStatus member,
             boolean force,

@@ -16,7 +16,7 @@ public final class Results {
         return of(Outcome.DONE, Reason.OK, Changed.YES, message);
     }
 
-    /// The success of a wait.
+    /// Returns a success that has changed nothing, such as that of a wait.
     public static OperationResult observed(String message) {
         return of(Outcome.DONE, Reason.OK, Changed.NO, message);
     }
@@ -56,7 +56,8 @@ public final class Results {
                 outcome, reason, changed, reason.isTransient() && changed == Changed.NO, message);
     }
 
-    /// For an operation that continues or does nothing when it is repeated.
+    /// Marks a result as retriable if its reason is transient, even if something was changed. It is
+    /// for an operation that continues or does nothing when it is repeated.
     public static OperationResult repeatable(OperationResult result) {
         return new OperationResult(
                 result.outcome(),
@@ -66,14 +67,15 @@ public final class Results {
                 result.message());
     }
 
-    /// Returns the result of a later step, with what an earlier one has changed.
+    /// Returns the result of a later step, and includes in it what an earlier step has changed.
     public static OperationResult after(Changed earlier, OperationResult later) {
         Changed changed = earlier.compareTo(later.changed()) > 0 ? earlier : later.changed();
         boolean acted = later.reason() == Reason.ALREADY_DONE && changed != Changed.NO;
         return of(later.outcome(), acted ? Reason.OK : later.reason(), changed, later.message());
     }
 
-    /// Returns the result with the worse outcome, or the later one, with the changes of both.
+    /// Returns the result with the worse outcome, or the later one if the outcomes are equal. It
+    /// includes the changes of both.
     public static OperationResult worse(OperationResult earlier, OperationResult later) {
         return later.outcome().worse(earlier.outcome()) == later.outcome()
                 ? after(earlier.changed(), later)

@@ -15,10 +15,11 @@ import java.util.function.Function;
 
 /// Computes the steps of a rolling restart.
 ///
-/// A standby must not have a lower value than its primary for some parameters. So standbys go first
-/// when one is raised. When one is lowered the leader restarts before them and in place, because a
-/// promoted standby would still have the old value. Any other change is tried on the standbys first
-/// even then.
+/// For some parameters, such as `max_connections`, a standby must not have a lower value than its
+/// primary. So the standbys restart first when such a parameter is raised. When one is lowered, the
+/// leader restarts first, and in place, because a promoted standby would still have the old value.
+/// If other changes are pending too, the standbys restart both before and after the leader, so that
+/// those changes are tried on them first.
 ///
 /// @param needed the members that have to restart
 public record RollingPlan(GroupView view, List<MemberStatus> needed) {
@@ -48,7 +49,8 @@ public record RollingPlan(GroupView view, List<MemberStatus> needed) {
                 .order(m -> restarts.getOrDefault(m.name().value(), PendingRestart.NONE));
     }
 
-    /// Asynchronous standbys first: each can then replace a synchronous one.
+    /// Returns the standbys to restart. The asynchronous ones come first, so that they can then
+    /// replace a synchronous one.
     private List<MemberStatus> standbys() {
         return needed.stream()
                 .filter(m -> !view.isLeader(m))
@@ -109,7 +111,8 @@ public record RollingPlan(GroupView view, List<MemberStatus> needed) {
                 && view.view().sync().value().lists(member.name());
     }
 
-    /// Returns whether it is asynchronous, or another member can be the synchronous standby.
+    /// Returns whether the standby can be stopped: it is asynchronous, or another member can
+    /// replace it as the synchronous standby.
     boolean isDispensable(MemberStatus standby) {
         return !isSynchronous(standby)
                 || MemberPlans.hasReplacement(List.of(standby), view.view(), view.settings());

@@ -99,7 +99,8 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
                                 i > 0 ? Changed.YES : result.changed(),
                                 "Rolling restart stopped at %s: %s. Fix the cause and run it again to continue"
                                         .formatted(step.member(), result.message()));
-                // A second call would pass over a member that has restarted and not recovered.
+                // Not repeatable after a change: a second call would skip a member that has
+                // restarted but not recovered.
                 return result.changed() == Changed.NO && !options.all()
                         ? Results.repeatable(stopped)
                         : stopped;
@@ -110,7 +111,8 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
                 : Results.done("Rolling restart is complete");
     }
 
-    /// An exception would hide what the earlier steps have changed.
+    /// Takes a step, and converts its exceptions into a result. An exception would hide what the
+    /// earlier steps have changed.
     private OperationResult attempt(RestartStep step) {
         try {
             return take(step);
@@ -172,7 +174,8 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         return operations.restart(member, operations.request(RestartOptions.NOW, null));
     }
 
-    /// A standby that has just restarted takes a moment to be a synchronous one again.
+    /// Waits for a candidate, and switches over. A standby that has just restarted takes a moment
+    /// to become synchronous again.
     private OperationResult switchover() {
         SwitchoverRequest request = SwitchoverRequest.toBest();
         Supplier<LeaderChange> change = () -> new LeaderChange(access, access.dcs().read());
@@ -209,7 +212,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
                 });
     }
 
-    /// The next step is decided from the DCS.
+    /// Waits until the DCS shows the member as running, because the next step is based on the DCS.
     private boolean awaitPublished(MemberStatus member) {
         return access.await(
                 "Waiting until the DCS shows " + member.name() + " running",

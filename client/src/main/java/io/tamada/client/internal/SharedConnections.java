@@ -40,7 +40,7 @@ public final class SharedConnections {
     private int users = 1;
     private long timed;
 
-    /// Creates them for one user, who must call [#release].
+    /// Creates the connections with one user, who must call [#release].
     public SharedConnections(ClientSettings settings, DcsProviders providers, TimeSource time) {
         String section = settings.storeSection(providers.sections());
         this.settings = settings;
@@ -111,7 +111,7 @@ public final class SharedConnections {
 
     /// Lists the clusters of the namespace.
     ///
-    /// @param timeout that of the whole call; null for none
+    /// @param timeout the timeout of the whole call; null for none
     public List<ClusterId> clusters(@Nullable Duration timeout) {
         TimeSource time = context.time();
         CallLimit limit = new CallLimit(time, timeout);
@@ -151,7 +151,7 @@ public final class SharedConnections {
         workers.execute(task);
     }
 
-    /// Runs a task that does not block at an interval, until the subscription is closed.
+    /// Runs a task at an interval, until the subscription is closed. The task must not block.
     public synchronized Subscription every(Duration interval, Runnable task) {
         long millis = interval.toMillis();
         long first = millis - timed * STAGGER_MILLIS % millis;

@@ -25,7 +25,8 @@ final class Tls {
         return context(access, true);
     }
 
-    /// For a server on this host. It is verified as configured, apart from its name.
+    /// Returns the context for a server on this host. Its certificate is verified as configured,
+    /// except for the host name.
     static SSLContext withoutHostName(RestAccess access) {
         return context(access, false);
     }

@@ -11,10 +11,10 @@ import java.util.Set;
 /// @param written the acknowledged rows of each server, in write order
 public record ChaosEvidence(List<List<ChaosWriter.Row>> written) {
 
-    /// A split-brain of two servers, given by their positions in [#written].
+    /// A period of split-brain between two servers, which are given by their indexes in [#written].
     public record Overlap(int one, int other, long fromNanos, Duration length) {}
 
-    /// What these writers have seen so far.
+    /// Collects the rows that these writers have had acknowledged so far.
     public static ChaosEvidence of(List<ChaosWriter> writers) {
         return new ChaosEvidence(writers.stream().map(ChaosWriter::rows).toList());
     }
@@ -43,13 +43,14 @@ public record ChaosEvidence(List<List<ChaosWriter.Row>> written) {
         return written.stream().flatMap(List::stream).filter(r -> !there.contains(r.id())).toList();
     }
 
-    /// For how long two servers provably accepted writes at once.
+    /// Returns the total time in which two servers provably accepted writes at once.
     public Duration overlap() {
         return overlaps().stream().map(Overlap::length).reduce(Duration.ZERO, Duration::plus);
     }
 
-    /// When two servers provably accepted writes at once: one acknowledged a row that was sent
-    /// after a row of the other, and the other acknowledged a further row later.
+    /// Returns the periods in which two servers provably accepted writes at once. The proof is that
+    /// one acknowledged a row that was sent after a row of the other, and the other acknowledged a
+    /// further row later.
     public List<Overlap> overlaps() {
         List<List<WritePeriod>> periods = written.stream().map(ChaosEvidence::periods).toList();
         List<Overlap> found = new ArrayList<>();

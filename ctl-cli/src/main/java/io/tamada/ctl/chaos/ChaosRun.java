@@ -193,12 +193,14 @@ public final class ChaosRun implements AutoCloseable {
         }
     }
 
-    /// Copies no rows, because a command that exits without reading them would break the pipe.
+    /// Returns SQL that runs a shell command on the server. It copies no rows, because a command
+    /// that exits without reading them would break the pipe.
     private static String program(String command) {
         return "COPY (SELECT WHERE false) TO PROGRAM '" + command + "'";
     }
 
-    /// The command often kills its own connection, so errors are ignored.
+    /// Runs a shell command on the leader's host. The command often kills its own connection, so
+    /// errors are ignored.
     private void runOnLeaderHost(ClusterSnapshot view, String command) {
         MemberStatus leader = view.leader();
         if (leader == null) {
@@ -208,7 +210,7 @@ public final class ChaosRun implements AutoCloseable {
                 Statement statement = connection.createStatement()) {
             statement.execute(program(command));
         } catch (SQLException e) {
-            // Expected.
+            // The command has probably killed this connection.
         }
     }
 

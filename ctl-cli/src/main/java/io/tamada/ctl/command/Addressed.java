@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What the arguments `[CLUSTER] [MEMBER...]` name.
+/// The cluster and the members that the arguments `[CLUSTER] [MEMBER...]` refer to.
 record Addressed(String cluster, List<String> members) {
 
-    /// The first argument is a member only if the configured cluster has such a member and there is
-    /// no such cluster, so that a command of `patronictl` keeps its meaning.
+    /// Interprets the arguments. The first one is taken as a member only if the configured cluster
+    /// has a member of that name and no cluster has it, so that a `patronictl` command line keeps
+    /// its meaning.
     static Addressed by(
             Ctl ctl, @Nullable String first, List<String> rest, @Nullable Integer group) {
         String scope = ctl.scope();

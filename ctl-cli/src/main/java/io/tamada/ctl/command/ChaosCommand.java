@@ -155,7 +155,7 @@ final class ChaosCommand extends CtlCommand {
     }
 
     private static List<Object> row(ChaosRun.Result r, boolean pretty) {
-        // Scripts compare the value in the machine-readable formats.
+        // Scripts compare this value, so the machine-readable formats keep the old word.
         String noLeader = pretty ? "none" : "nobody";
         return List.of(
                 r.fault().toString(),

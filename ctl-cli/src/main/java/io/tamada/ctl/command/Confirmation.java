@@ -7,10 +7,11 @@ import io.tamada.client.Reason;
 import io.tamada.ctl.Ctl;
 import io.tamada.operations.plan.Consequence;
 
-/// Shows what an operation costs, asks for consent, and runs only the plan that was confirmed.
+/// Shows the consequences of an operation, asks for confirmation, and runs only the plan that was
+/// confirmed.
 ///
-/// @param force whether to ask nothing, and to run the operation whatever it costs
-/// @param action the verb for the message after a "no"
+/// @param force whether to skip the questions, and to run the operation whatever its consequences
+/// @param action the name of the operation, for the error message if the user declines
 record Confirmation(Ctl ctl, boolean force, String action) {
 
     /// The cluster has changed since the confirmation, so the command begins again.
@@ -32,7 +33,8 @@ record Confirmation(Ctl ctl, boolean force, String action) {
         }
     }
 
-    /// A script for `patronictl` has no answers for a second round of questions.
+    /// Whether a changed plan is confirmed again. A script for `patronictl` has no answers for a
+    /// second round of questions.
     boolean asksAgain() {
         return !force && !ctl.asPatronictl();
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.Callable;
 public abstract class CtlCommand implements Callable<Integer> {
 
     /// The reasons that mean that a member or the DCS has rejected a request, or that it has not
-    /// arrived. For any other, an error is in the command or in the state of the cluster.
+    /// arrived. Any other reason points to an error in the command or to the state of the cluster.
     private static final Set<Reason> REJECTIONS =
             EnumSet.of(
                     Reason.ACCESS_DENIED, Reason.UNREACHABLE, Reason.DCS_REJECTED, Reason.CONFLICT);
@@ -47,7 +47,7 @@ public abstract class CtlCommand implements Callable<Integer> {
         }
     }
 
-    /// `patronictl` exits with 1 after every error.
+    /// Prints an error, and returns the exit code. `patronictl` exits with 1 after every error.
     private int error(Outcome outcome, Reason reason, String message) {
         console().progress("");
         console().printError("Error: " + message);
@@ -64,7 +64,8 @@ public abstract class CtlCommand implements Callable<Integer> {
         return result;
     }
 
-    /// Returns whether there is nothing to confirm. For `patronictl` that is an error.
+    /// Returns whether the cluster is already in the requested state. For `patronictl` that is an
+    /// error.
     static boolean isAlreadyDone(Ctl ctl, Operation<?> operation) {
         if (operation.isAlreadyDone() && ctl.asPatronictl()) {
             throw new CtlError(operation.start().message());
@@ -72,7 +73,7 @@ public abstract class CtlCommand implements Callable<Integer> {
         return operation.isAlreadyDone();
     }
 
-    /// Ends the command with an error if the DCS was lost during the wait for a change.
+    /// Ends the command with an error if the DCS became unavailable while a change was awaited.
     static OperationResult followed(OperationResult result) {
         return result.reason() == Reason.DCS_UNAVAILABLE && result.changed() == Changed.YES
                 ? required(result)

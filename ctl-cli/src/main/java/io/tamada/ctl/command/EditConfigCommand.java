@@ -151,7 +151,8 @@ final class EditConfigCommand extends CtlCommand {
             if (force || result.reason() != Reason.CONFLICT) {
                 return report(required(result));
             }
-            // If the configuration is the same, the members have something new to say about it.
+            // If the stored configuration is unchanged, the conflict is a new finding of the
+            // members' checks. Prepare the same edit again, and show it.
             edit =
                     target.prepare()
                             .editConfig(
@@ -271,7 +272,8 @@ final class EditConfigCommand extends CtlCommand {
         return kept;
     }
 
-    /// Only the operator's own edit is shown with its secrets.
+    /// Shows the change. Only an edit that the operator has just written is shown as a diff, which
+    /// includes secrets.
     private void show(ConfigCheck plan) {
         if (edited.equals(original)) {
             console().line(check ? "No change: checking the present configuration" : "Not changed");

@@ -72,7 +72,7 @@ final class FailoverCommand extends CtlCommand {
             if (cost.code().equals("asynchronous_candidate")) {
                 questions.add(Prompt.ASYNCHRONOUS_CANDIDATE.text(ctl, to));
             } else if (cost.needsConfirmation() && !ctl.asPatronictl()) {
-                // A script for patronictl has no answer for a further question.
+                // A script for patronictl cannot answer an additional question.
                 questions.add(
                         "Are you sure you want to promote %s, and accept that loss?".formatted(to));
             }

@@ -116,7 +116,8 @@ final class FlushCommand extends CtlCommand {
             console().line("Failed: " + result.message());
             return result.outcome();
         }
-        // Only a member's response has a text.
+        // An empty message means that no member cancelled it, and the request was removed from the DCS
+        // directly.
         if (result.message().isEmpty()) {
             console()
                     .line(

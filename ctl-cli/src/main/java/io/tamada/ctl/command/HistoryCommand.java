@@ -68,7 +68,8 @@ final class HistoryCommand extends CtlCommand {
         return Outcome.DONE;
     }
 
-    /// The history needs only the DCS, so invalid `ctl` settings must not fail the command.
+    /// Reads the kind of each leader change from the journals. The history itself needs only the
+    /// DCS, so invalid `ctl` settings must not fail the command.
     private static Map<TimelineHistory.Switch, String> kinds(
             ClusterClient target, ClusterSnapshot seen) {
         try {
@@ -82,7 +83,8 @@ final class HistoryCommand extends CtlCommand {
         }
     }
 
-    /// PostgreSQL's reason is the same for every promotion, so the kind of change takes its place.
+    /// Returns the table with the kind of each change as its reason, because PostgreSQL's own
+    /// reason is the same for every promotion.
     private static Table withKinds(
             List<TimelineHistory.Switch> switches, Map<TimelineHistory.Switch, String> kinds) {
         return table(

@@ -79,7 +79,8 @@ final class ListCommand extends CtlCommand {
                 ctl, format, rows, table.header(), extended ? Integer.MAX_VALUE : ctl.width());
     }
 
-    /// `patronictl` does not keep a row with several reasons for a restart on one line.
+    /// Renders the table. In the `tsv` format of `patronictl`, a row with several reasons for a
+    /// restart spans several lines.
     static String render(Ctl ctl, OutputFormat format, Table rows, String header, int width) {
         return format == OutputFormat.TSV && ctl.asPatronictl()
                 ? OutputFormat.separated(rows, "\t")
@@ -109,7 +110,7 @@ final class ListCommand extends CtlCommand {
                 List<ClusterSnapshot> groups = ctl.survey(cluster, footer);
                 MemberTable table = MemberTable.of(cluster, groups, ctl.host().zone());
                 if (ctl.asPatronictl() && groups.getFirst().outage().isPresent()) {
-                    // Scripts take every table for the content of the DCS.
+                    // Scripts assume that a table on standard output comes from the DCS.
                     ctl.remark(text.apply(table));
                     Ctl.requireDcs(groups);
                 }
@@ -132,7 +133,8 @@ final class ListCommand extends CtlCommand {
                 : Footer.withHealth(table, ctl.host().time().wall());
     }
 
-    /// The table needs only the DCS, so invalid `ctl` settings must not fail the command.
+    /// Adds the health verdicts to the table. The table itself needs only the DCS, so invalid `ctl`
+    /// settings must not fail the command.
     private static MemberTable withHealth(Ctl ctl, ClusterClient cluster, MemberTable table) {
         try {
             return table.withHealth(cluster);

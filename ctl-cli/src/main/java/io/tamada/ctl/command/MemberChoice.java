@@ -49,12 +49,13 @@ public record MemberChoice(
         return new MemberChoice(ctl, cluster, role, now, withRole(now, role));
     }
 
-    /// Matches these members in a later snapshot.
+    /// Returns a predicate that matches these members by name in a later snapshot.
     static Predicate<MemberStatus> sameAs(List<MemberStatus> members) {
         return later -> members.stream().anyMatch(m -> m.name().equals(later.name()));
     }
 
-    /// The candidates with these names. Other names cause an error, or a warning as `patronictl`.
+    /// Returns the candidates with these names. Other names cause an error, or only a warning for
+    /// `patronictl`.
     ///
     /// @param roleShown the role for the error message
     List<MemberStatus> named(List<String> names, String roleShown) {

@@ -104,7 +104,7 @@ final class QueryCommand extends CtlCommand {
 
     @Mixin private WatchOptions watch = new WatchOptions();
 
-    /// What the DCS showed last; null before the first run.
+    /// The last state that was read from the DCS; null before the first run.
     private @Nullable List<ClusterSnapshot> lastRead;
 
     QueryCommand(Ctl ctl) {
@@ -137,7 +137,8 @@ final class QueryCommand extends CtlCommand {
         return name.equals("-") ? console().readAll() : ConfigSource.text(Path.of(name));
     }
 
-    /// A repeated query goes on while the DCS is unreachable.
+    /// Reads the cluster. While the DCS is unreachable, a repeated query uses the last known
+    /// members.
     private List<ClusterSnapshot> read(ClusterClient target) {
         try {
             lastRead = target.snapshots();
@@ -197,7 +198,8 @@ final class QueryCommand extends CtlCommand {
         };
     }
 
-    /// `patronictl` prints a row without column names, of which JSON and YAML keep nothing.
+    /// Prints an error. `patronictl` prints it as a row without column names, which is an empty
+    /// object in JSON and YAML.
     private Outcome failed(String text) {
         List<Object> row = List.of(ctl.nowInSeconds(), text);
         if (!ctl.asPatronictl() || format.equals("tsv")) {

@@ -149,7 +149,7 @@ final class RestartCommand extends CtlCommand {
                     known.isSuccess()
                             ? "No member has a pending restart"
                             : "No member was restarted");
-            // A script that answers the prompts of patronictl waits for them.
+            // As patronictl, ask the remaining questions anyway, because a script waits for them.
             if (!ctl.asPatronictl()) {
                 return known;
             }

@@ -74,8 +74,9 @@ record RoleTransfer(Ctl ctl, String action, ClusterClient cluster, ClusterSnapsh
         return answer.isEmpty() ? null : answer;
     }
 
-    /// Shows what a failover to each member would lose, and returns the best. A switchover loses
-    /// nothing, and leaves the choice to the cluster. The prompt of `patronictl` has no default.
+    /// Shows what a failover to each member would lose, and returns the best member as the default
+    /// for the prompt. There is no default for a switchover, which loses nothing and leaves the
+    /// choice to the cluster, or for `patronictl`.
     private String proposal(List<String> offered) {
         if (!action.equals("failover") || !ctl.showsRemarks()) {
             return "";
@@ -91,7 +92,8 @@ record RoleTransfer(Ctl ctl, String action, ClusterClient cluster, ClusterSnapsh
                 .orElse("");
     }
 
-    /// The first line of a message is that of `patronictl`, and the others explain it.
+    /// Runs the change and prints its result. The first line of the message is that of
+    /// `patronictl`, and the other lines explain it.
     Outcome run(Confirmation confirmed, Operation<?> change) {
         OperationResult result = confirmed.run(change, ctl.exitsStrictly());
         String[] message = result.message().split("\n", 2);

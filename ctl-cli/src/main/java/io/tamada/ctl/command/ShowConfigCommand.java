@@ -36,7 +36,7 @@ final class ShowConfigCommand extends CtlCommand {
         ClusterClient target = ctl.openGroup(cluster, group);
         ClusterView view = target.snapshot().view();
         if (view.config() != null || view.unreadConfig() != null) {
-            // The client says why it cannot read a configuration.
+            // If the stored configuration is unreadable, config() throws an error with the reason.
             ConfigDocument config = view.config() != null ? view.config().value() : target.config();
             console().line(YamlText.of(config.root()));
         } else {

@@ -51,7 +51,7 @@ public final class StoreServersCommand extends CtlCommand {
     }
 
     public static String text(List<StoreServers.Server> servers, OutputFormat format, int width) {
-        // Scripts compare the value in the machine-readable formats.
+        // Scripts compare this value, so the machine-readable formats keep the old words.
         String down = format.isPretty() ? "unreachable" : "not heard of";
         List<List<Object>> rows = new ArrayList<>();
         for (StoreServers.Server server : servers) {

@@ -132,7 +132,7 @@ final class SwitchoverCommand extends CtlCommand {
 
     /// Returns a member or a site; null for any member.
     private @Nullable String target(RoleTransfer transfer) {
-        // A site without candidates is left to the operation, because the leader may be there.
+        // A site without candidates is not refused here, because the leader may already be in it.
         String chosen =
                 site != null && transfer.view().candidates(site).isEmpty()
                         ? null

@@ -10,7 +10,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// What `tag`, `drain` and `undrain` share: they show their plan, ask, and run it.
+/// The base class of `tag`, `drain` and `undrain`, which show their plan, ask for confirmation, and
+/// run it.
 abstract class TagsCommand extends CtlCommand {
 
     static final String MEMBER = "The cluster defaults to the configured scope.";
@@ -28,8 +29,8 @@ abstract class TagsCommand extends CtlCommand {
         super(ctl);
     }
 
-    /// @param names the member, after the cluster if that is given
-    /// @param prepare takes the member's name
+    /// @param names the optional cluster name, followed by the member name
+    /// @param prepare prepares the operation for the member of the given name
     final Outcome run(
             List<String> names, BiFunction<Operations, String, Operation<List<String>>> prepare) {
         String cluster = ctl.clusterName(names.size() > 1 ? names.getFirst() : null);

@@ -45,7 +45,8 @@ public final class ConfigText {
         return out.toString();
     }
 
-    /// Each change has the number of steps that undoes it.
+    /// Lists the changes, newest first. Each is numbered with the value of `--steps` that undoes
+    /// it.
     public static String history(List<ConfigRevision> revisions, ZoneId zone) {
         StringBuilder out = new StringBuilder();
         for (int i = 0; i < revisions.size(); i++) {

@@ -31,7 +31,7 @@ public final class Footer {
         return of(table, view -> afterProgress(view, codedAlarms(view.members())));
     }
 
-    /// The footer with the verdict of each group that the table has one for.
+    /// The footer with the health verdict of each group for which the table has one.
     public static String withHealth(MemberTable table, Instant now) {
         return of(
                 table,
@@ -50,7 +50,8 @@ public final class Footer {
         return lines;
     }
 
-    /// Whether a reason needs a line. A pause has Patroni's, and an activity explains its notes.
+    /// Whether a reason gets its own line. A pause already has Patroni's "Maintenance mode" line,
+    /// and notes are left out while a running operation explains them.
     static boolean isShown(ClusterHealth health, ClusterHealth.Reason reason) {
         return !reason.alarm().code().equals("cluster_paused")
                 && !(reason.isNote() && health.activity() != null);
@@ -68,15 +69,16 @@ public final class Footer {
         return lines;
     }
 
-    /// The remedy is that of the cause, unless a member knows a way around it.
+    /// Formats a consequence below its cause. Its remedy is left out if it has the same code as the
+    /// cause.
     private static String consequence(ClusterHealth.Reason cause, ClusterHealth.Reason reason) {
         Alarm alarm = reason.alarm();
         String text = alarm.code().equals(cause.alarm().code()) ? alarm.message() : alarm.text();
         return "  - " + reason.about() + ": " + text + codes(List.of(alarm));
     }
 
-    /// The list of alarms is indexed by these. They come last, so that a script still finds the
-    /// member and the message where it expects them.
+    /// Formats the alarm codes, by which the manual lists the alarms. They come last in a line, so
+    /// that a script still finds the member and the message where it expects them.
     private static String codes(List<Alarm> alarms) {
         return alarms.stream()
                 .map(alarm -> " [" + alarm.code() + "]")

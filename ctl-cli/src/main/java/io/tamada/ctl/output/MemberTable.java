@@ -171,7 +171,8 @@ public record MemberTable(
         return row;
     }
 
-    /// The key of a leader outlives its host, so it does not show that the leader runs.
+    /// Returns whether the member is a leader that is unreachable although its key says that it is
+    /// running. The keys of a failed host remain until they expire.
     private boolean isUnanswering(ClusterSnapshot view, MemberStatus member) {
         ClusterHealth verdict = health.get(view);
         return verdict != null
@@ -303,7 +304,8 @@ public record MemberTable(
         return new MemberTable(cluster, groups, citus, group, zone, verdicts);
     }
 
-    /// Lines below the table: maintenance mode and a scheduled switchover.
+    /// Returns the lines below the table: maintenance mode, a scheduled switchover, progress and
+    /// alarms.
     public String footer() {
         return Footer.of(this);
     }

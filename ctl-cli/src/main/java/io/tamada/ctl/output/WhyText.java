@@ -28,12 +28,13 @@ public record WhyText(
     private static final int MEMBER_DECISIONS_MAX = 6;
     private static final int ACTIONS_MAX = 3;
 
-    /// The lines that are left beside the title of the actions and the footer.
+    /// The maximum number of lines, not counting the title of the actions and the footer.
     private static final int LINES_MAX = 20;
 
     private static final Duration RECENT = Duration.ofHours(24);
 
-    /// The leader, the last attempt to change it if that was abandoned, and the verdict.
+    /// Returns the heading lines: the leader, the last attempt to change it if that was abandoned,
+    /// and the health verdict.
     public List<String> answer() {
 
         MemberName leader = view.leaderName();
@@ -62,8 +63,8 @@ public record WhyText(
         return lines;
     }
 
-    /// The answer, the decisions that led to it, the latest decision of each member, and the recent
-    /// actions.
+    /// Returns the summary of the cluster: the [heading lines][#answer], the key decisions, the
+    /// latest decision of each member, and the recent actions.
     public List<String> cluster() {
         List<String> lines = answer();
         section(lines, "Key decisions:", journal.keyDecisions(), REASONS_MAX);
@@ -111,7 +112,8 @@ public record WhyText(
         return lines;
     }
 
-    /// The first reason about each member and about the cluster; `list` has all.
+    /// Returns only the first reason for each member and for the cluster. `tamadactl list` shows
+    /// all of them.
     private List<String> reasons(Predicate<ClusterHealth.Reason> wanted) {
         Map<String, String> first = new LinkedHashMap<>();
         Set<ClusterHealth.Reason> causes = health.causes().keySet();
@@ -152,7 +154,7 @@ public record WhyText(
         }
     }
 
-    /// A decision can quote the output of a failed command.
+    /// Keeps only the first line, because a decision can quote the output of a failed command.
     private static String firstLine(String text) {
         return text.lines().findFirst().orElse("");
     }

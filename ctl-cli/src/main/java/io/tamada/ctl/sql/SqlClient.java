@@ -64,7 +64,7 @@ public record SqlClient(
             var password = new PBEKeySpec(new char[] {' '}, new byte[16], 1000, 256);
             var _ = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(password);
         } catch (GeneralSecurityException _) {
-            // A login that needs it reports that.
+            // A login that needs this algorithm reports the error.
         }
     }
 

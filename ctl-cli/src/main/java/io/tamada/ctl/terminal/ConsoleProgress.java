@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /// Shows the progress of an operation on the console.
 ///
 /// @param steps prints a step
-/// @param lost is given the commands that have got no response
+/// @param lost receives the result of each request that got no response
 public record ConsoleProgress(
         Console console, Consumer<String> steps, Consumer<OperationResult> lost)
         implements ProgressListener {

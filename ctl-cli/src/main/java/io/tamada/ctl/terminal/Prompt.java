@@ -2,8 +2,8 @@ package io.tamada.ctl.terminal;
 
 import io.tamada.ctl.Ctl;
 
-/// The prompts whose words depend on the name of the tool. Playbooks wait for those of `patronictl`
-/// before they answer.
+/// The prompts whose wording depends on the name by which the tool was started. Playbooks wait for
+/// the exact prompts of `patronictl` before they answer.
 public enum Prompt {
     REMOVE_NAME(
             "Type the name of the cluster to remove", "Please confirm the cluster name to remove"),

@@ -74,7 +74,8 @@ public final class TerminalConsole implements Console {
         return terminal() != null;
     }
 
-    /// Java cannot ask the terminal, and shells do not export `COLUMNS`.
+    /// Runs `stty`, because Java cannot query the size of the terminal and shells do not export
+    /// `COLUMNS`.
     @Override
     public int columns() {
         try {

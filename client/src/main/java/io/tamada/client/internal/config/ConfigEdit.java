@@ -41,11 +41,12 @@ import org.jspecify.annotations.Nullable;
 /// change of other settings is kept.
 public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
 
-    /// Each further attempt means that another change has been stored.
+    /// The maximum number of compare-and-set attempts. Each failed one means that somebody else has
+    /// stored a change.
     private static final int WRITES_MAX = 100;
 
-    /// Merges a patch whose top-level keys may be dotted paths. A key that is stored with its dots
-    /// can still be deleted by its name.
+    /// Merges a patch whose top-level keys may be dotted paths. A stored key whose name itself
+    /// contains dots can still be deleted by that name.
     public static ConfigDocument patched(
             ConfigDocument config, Map<String, ? extends @Nullable Object> patch) {
         ConfigDocument result = config;
@@ -72,7 +73,9 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
         return storable(plan(group, stored(group).value(), edit));
     }
 
-    /// @param edit its result may have values such as a duration
+    /// Plans an edit, which may turn out to be a refusal.
+    ///
+    /// @param edit may return values that must be converted, such as a duration
     public ConfigPlan plan(ConfigDocument before, UnaryOperator<ConfigDocument> edit) {
         return plan(access.dcs().read(), before, edit);
     }
@@ -85,7 +88,8 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
         } catch (SettingValues.Unsupported e) {
             throw new InvalidRequest(Reason.INVALID_CONFIG, Errors.text(e));
         }
-        // The user may have been in an editor, and the trial needs the present members.
+        // Read the members again for the trial, because the user may have spent a long time in an
+        // editor.
         return plan(trial == ConfigTrial.NONE ? group : access.dcs().read(), before, after);
     }
 
@@ -159,7 +163,7 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
         if (plan.after().equals(plan.before())) {
             return Results.already("Not changed");
         }
-        // Nobody would see the warning that a value is adjusted.
+        // Treat an adjusted value as invalid, because there is no user who would see the warning.
         List<String> invalid = new ArrayList<>(ConfigPlan.newMistakes(plan.before(), plan.after()));
         invalid.addAll(plan.lines(Kind.ADJUSTED));
         String problems =
@@ -174,12 +178,14 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
         return store(plan, false);
     }
 
-    /// Stores an edit, unless a new plan has something that the user has not confirmed.
+    /// Stores a confirmed edit. The edit is planned again, and is refused if the new plan has a
+    /// finding that the user has not confirmed.
     public OperationResult store(ConfigPlan confirmed) {
         return store(confirmed, true);
     }
 
-    /// @param isOld whether the plan must be made again even if the configuration is the same
+    /// @param isOld whether time has passed since the plan was made, so that it must be made again
+    ///   even if the stored configuration is the same
     private OperationResult store(ConfigPlan confirmed, boolean isOld) {
         List<String> conflicts = new ArrayList<>();
         for (int attempt = 0; attempt < WRITES_MAX; attempt++) {

@@ -26,11 +26,13 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The earlier dynamic configurations, which the members remember.
+/// Reads the history of the dynamic configuration, which the members keep.
 public record ConfigPast(ClusterAccess access) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+    /// One member's history of the configuration.
+    ///
     /// @param revisions newest first; empty if the member has returned none
     private record Recollection(
             MemberStatus member, RestReply reply, List<ConfigRevision> revisions) {
@@ -44,8 +46,8 @@ public record ConfigPast(ClusterAccess access) {
         }
     }
 
-    /// Has every member record the present configuration. Changes in quick succession would
-    /// otherwise be seen as one.
+    /// Makes every member record the current configuration in its history. Changes in quick
+    /// succession would otherwise be recorded as one.
     public void mark() {
         var _ = MemberFacts.concurrently(access.dcs().read().members(), this::askHistory);
     }
@@ -55,10 +57,11 @@ public record ConfigPast(ClusterAccess access) {
         return best().revisions();
     }
 
-    /// Returns the configuration of this many changes ago. A pause is left as it is.
+    /// Returns the configuration as it was `steps` changes ago. The `pause` setting is left as it
+    /// is.
     ///
-    /// @param ask is told where a secret has changed since, and returns it; null if nobody can be
-    ///   asked
+    /// @param ask takes the name and the masked value of a setting whose secret has changed since,
+    ///   and returns the secret; null if there is no user to ask
     /// @throws InvalidRequest if no member remembers it, it would promote or demote the cluster, or
     ///   a secret is missing
     public ConfigDocument previous(
@@ -123,8 +126,9 @@ public record ConfigPast(ClusterAccess access) {
         return previous;
     }
 
-    /// A member that was down has missed changes, and a new one knows few. So this is the longest
-    /// history among those that have the most recent previous configuration.
+    /// Chooses the member whose history is used. A member that was down has missed changes, and a
+    /// new member knows only a few. So the choice is the longest history among those that have the
+    /// most recent previous configuration.
     private Recollection best() {
         List<Recollection> asked =
                 MemberFacts.concurrently(access.dcs().read().members(), this::recollection);

@@ -65,7 +65,7 @@ public record ClusterJournal(
         }
     }
 
-    /// Returns since when and why the leader leads, or why there is none.
+    /// Returns since when and why the current member is the leader, or why there is no leader.
     public JournalSummary summary() {
         return JournalSummary.of(view.view(), records);
     }

@@ -45,10 +45,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Starts, finishes and rolls back a major upgrade, each with one write to its record.
+/// Starts, finishes and rolls back a major upgrade. Each of these is one write to the upgrade
+/// record in the DCS; the agents do the work.
 public final class MajorUpgrade {
 
-    /// `pg_upgrade --check` visits every database.
+    /// The timeout of a member's check. It is long because `pg_upgrade --check` visits every
+    /// database.
     private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(30);
 
     private static final int WRITES_MAX = 20;
@@ -73,7 +75,8 @@ public final class MajorUpgrade {
         this.access = access;
     }
 
-    /// Has every member check itself, all at the same time: each works on its own server.
+    /// Runs the checks on all members concurrently, and returns the plan. Each member checks only
+    /// its own server.
     public UpgradePlan check(UpgradeOptions options) {
         GroupView group = access.dcs().read();
         UpgradePlanner planning = new UpgradePlanner(group, options);
@@ -90,7 +93,7 @@ public final class MajorUpgrade {
         return planning.summary();
     }
 
-    /// Returns nothing for a Patroni member.
+    /// Asks one member to run its checks; empty for a Patroni member, which is not asked.
     private Optional<RestReply> check(MemberStatus member, UpgradeOptions options) {
         Map<String, String> body = Map.of("bin_dir", options.binDir());
         return member.software() == null
@@ -98,7 +101,7 @@ public final class MajorUpgrade {
                 : Optional.of(access.api().call(member, "POST", "upgrade", body, CHECK_TIMEOUT));
     }
 
-    /// Whether the schema has failed its trial in the last [#check].
+    /// Returns whether the trial restore of the schema has failed in the last [#check].
     public boolean hasSchemaErrors() {
         return Objects.requireNonNull(planner).hasSchemaErrors();
     }
@@ -158,9 +161,9 @@ public final class MajorUpgrade {
                 "The DCS did not respond (" + problem + "); see tamadactl upgrade --status");
     }
 
-    /// Waits for an upgrade to these programs that an earlier command has started.
+    /// Waits for an upgrade that an earlier command has started with the same `binDir`.
     ///
-    /// @return empty if none is on its way
+    /// @return empty if none is in progress
     public Optional<OperationResult> rejoin(UpgradeOptions options) {
         return Optional.ofNullable(UpgradeCodec.decode(access.dcs().read().view()))
                 .filter(record ->
@@ -258,7 +261,8 @@ public final class MajorUpgrade {
         return new UpgradeCommands(record, group.view(), group.settings(), offers);
     }
 
-    /// Names the command that a cluster without a primary needs; empty if there is none.
+    /// Returns advice with the command that gives the cluster a primary again; empty if none is
+    /// needed or known.
     private String advice(GroupView group, UpgradeRecord record) {
         UpgradeCommands.Remedy remedy = commands(group, record).remedy();
         if (remedy == null) {
@@ -299,7 +303,7 @@ public final class MajorUpgrade {
         }
     }
 
-    /// Gives up the way back.
+    /// Finishes the upgrade, after which there is no rollback.
     public OperationResult finish() {
         return change(Phase.FINISHED, this::finished);
     }
@@ -324,7 +328,8 @@ public final class MajorUpgrade {
         return next;
     }
 
-    /// Without the WAL since the upgrade, the held standby is cloned beside its old data.
+    /// Checks that the held standby has enough free space. If the WAL since the upgrade is no
+    /// longer available, that standby is cloned beside its old data.
     private void requireRoomForClone(GroupView group, @Nullable MemberName name) {
         MemberStatus held = name == null ? null : group.view().member(name);
         MemberStatus leader = group.leader();
@@ -348,7 +353,8 @@ public final class MajorUpgrade {
         return record;
     }
 
-    /// The agents write the record too, so the change is decided again after each conflict.
+    /// Changes the upgrade record with compare-and-set, and waits for the wanted phase. The agents
+    /// write the record too, so the change is computed again after each conflict.
     private OperationResult change(
             Phase wanted, BiFunction<GroupView, UpgradeRecord, UpgradeRecord> change) {
         for (int i = 0; i < WRITES_MAX; i++) {

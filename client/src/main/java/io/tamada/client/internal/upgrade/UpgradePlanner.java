@@ -34,7 +34,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Combines what the members have found into a plan. Has no side effects.
+/// Combines the results of the members' checks into an upgrade plan. Has no side effects.
 final class UpgradePlanner {
 
     static final String LOCKS = "max_locks_per_transaction";
@@ -43,7 +43,8 @@ final class UpgradePlanner {
     private static final String MANUALLY = "use the manual procedure";
     private static final long WAL_RETENTION_MIN = 1L << 30;
 
-    /// Clients wait while the held standby replays this much.
+    /// A standby that lags by more than this causes a warning, because clients wait while it
+    /// replays the rest.
     private static final long LAG_MAX = 64L << 20;
 
     private final GroupView group;
@@ -114,7 +115,7 @@ final class UpgradePlanner {
         return askable;
     }
 
-    /// Takes a member's response to `POST /upgrade`; null if it runs Patroni, which is not asked.
+    /// Adds a member's response to `POST /upgrade`; null if it runs Patroni, which is not asked.
     void answered(MemberName name, @Nullable RestReply reply) {
         if (reply == null) {
             problem(name, "it runs Patroni", "replace it with Tamada first, or " + MANUALLY);
@@ -211,7 +212,8 @@ final class UpgradePlanner {
         }
     }
 
-    /// In synchronous mode the agent chooses the standbys.
+    /// Returns the standbys that the operator's own `synchronous_standby_names` requires. There are
+    /// none in synchronous mode, where the agent chooses the standbys.
     private MemberCheck.SyncNeed ownSyncNeed(MemberCheck ofLeader) {
         return group.settings().replication().isSynchronous()
                 ? MemberCheck.SyncNeed.NONE
@@ -230,7 +232,8 @@ final class UpgradePlanner {
         return streams(standby) ? check(standby).whyClone() : "it does not stream";
     }
 
-    /// Prefers a standby that may lead, and that the upgraded cluster misses least.
+    /// Chooses the standby that keeps the old version. It prefers one that can be promoted, and
+    /// that the upgraded cluster needs least for synchronous replication.
     private void hold(List<MemberStatus> standbys, MemberCheck.SyncNeed sync) {
         String wanted = options.held();
         MemberStatus held =
@@ -328,7 +331,8 @@ final class UpgradePlanner {
         }
     }
 
-    /// Returns what the members' checks leave to do after the upgrade; empty for nothing.
+    /// Returns the tasks after the upgrade that the members' checks have found; empty if there are
+    /// none.
     String afterwards() {
         return checks.values().stream()
                 .flatMap(check -> check.findings().stream())
@@ -367,8 +371,8 @@ final class UpgradePlanner {
                 verdicts);
     }
 
-    /// Returns the plan for the agents. The held standby gets as much WAL as a clone would copy,
-    /// but at most half of any member's free space.
+    /// Returns the plan for the agents. The WAL that is retained for the held standby is limited to
+    /// the size of a clone, but at least 1 GB, and never exceeds half of any member's free space.
     Plan plan(String id) {
         MemberCheck ofLeader =
                 Objects.requireNonNull(checks.get(Objects.requireNonNull(group.leaderName())));

@@ -25,7 +25,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Reports the progress of an upgrade until the agents have done their part. They go on without it.
+/// Reports the progress of an upgrade until the agents have completed their steps. The upgrade
+/// continues even if this watch ends.
 final class UpgradeWatch {
 
     private static final Duration POLL = Duration.ofMillis(250);
@@ -51,7 +52,8 @@ final class UpgradeWatch {
         this.id = id;
     }
 
-    /// Reports an upgrade that has ended before the wait as already done.
+    /// Waits until the upgrade has reached a stable phase. If it had done so before the wait, a
+    /// success is reported as already done.
     ///
     /// @param wanted the phases that are a success
     OperationResult await(Phase... wanted) {
