@@ -35,7 +35,7 @@ final class Attempt<T> {
     private okhttp3.@Nullable Call running;
     private boolean cancelled;
 
-    /// @param server for messages
+    /// @param server the name of the server, for error messages
     Attempt(Call<T> call, String server) {
         this.call = call;
         this.server = server;
@@ -51,7 +51,7 @@ final class Attempt<T> {
                     ? new Answer.Answered<>(status, error, null, transmissions > 1)
                     : noResponse(Objects.requireNonNullElse(e.getCause(), e));
         } catch (RuntimeException e) {
-            // The client throws whatever a malformed response leads to.
+            // consul-client throws various runtime exceptions for a malformed response.
             return noResponse(e);
         }
     }
@@ -70,7 +70,7 @@ final class Attempt<T> {
         return new Answer.NoResponse<>(server + ": " + problem, transmissions > 0);
     }
 
-    /// Sends the request that the invocation has made.
+    /// Sends the request that consul-client has built, and records the status of the response.
     Response proceed(OkHttpClient http, Request request) throws IOException {
         Request amended = call.amend(request);
         RequestBody body = amended.body();
@@ -123,7 +123,7 @@ final class Attempt<T> {
         running = started;
     }
 
-    /// Nothing is sent or resent after this.
+    /// Cancels the request. Nothing is sent or resent afterwards.
     synchronized void cancel() {
         cancelled = true;
         if (running != null) {
@@ -131,8 +131,7 @@ final class Attempt<T> {
         }
     }
 
-    /// OkHttp writes the body once for each time that it sends the request, and never resends a
-    /// one-shot body.
+    /// A request body that counts how often the request is sent. OkHttp writes the body once for each transmission, and never resends a one-shot body.
     private final class CountedBody extends RequestBody {
 
         private final RequestBody body;

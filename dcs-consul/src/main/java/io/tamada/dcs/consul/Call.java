@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 import org.kiwiproject.consul.Consul;
 import org.kiwiproject.consul.util.Jackson;
 
-/// A call of consul-client that makes one request, with what the client's API cannot express.
+/// A call of consul-client that makes one request, together with the options that the library's API cannot express.
 ///
-/// @param mayResend whether the HTTP client may send it again when its connection breaks
+/// @param mayResend whether the HTTP client may send the request again when its connection breaks
 /// @param flag a query parameter to add
 /// @param bodyEdit changes the JSON body
-/// @param listed the prefix that it lists; the response then has only the cluster's keys
+/// @param listed the key prefix, if the call lists keys. The keys of other applications are then removed from the response
 record Call<T>(
         Function<Consul, T> invocation,
         boolean mayResend,
@@ -44,7 +44,7 @@ record Call<T>(
         return new Call<>(invocation, mayResend, flag, edit, listed);
     }
 
-    /// The client's request with the flag and the edit.
+    /// Adds the query parameter and the body edit to the request that consul-client has built.
     Request amend(Request request) throws IOException {
         Request.Builder amended = request.newBuilder();
         if (flag != null) {

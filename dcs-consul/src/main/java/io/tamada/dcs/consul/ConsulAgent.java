@@ -25,8 +25,7 @@ import org.kiwiproject.consul.option.TransactionOptions;
 
 /// The calls of consul-client that this backend uses, each bounded by a deadline.
 ///
-/// Reads and renewals are repeated until the deadline. Anything else is repeated here only while it
-/// is certain that it had no effect.
+/// Reads and renewals are retried until the deadline. Any other call is retried here only if it certainly had no effect.
 final class ConsulAgent implements AutoCloseable {
 
     private final Optional<String> datacenter;
@@ -51,7 +50,7 @@ final class ConsulAgent implements AutoCloseable {
 
     // ---- keys
 
-    /// The key, or nothing with status 404.
+    /// Reads one key. The status is 404 if it does not exist.
     Answer<List<Value>> key(String path, ConsistencyMode mode, Deadline by)
             throws InterruptedException {
         QueryOptions options = query().consistencyMode(mode).build();
@@ -61,7 +60,7 @@ final class ConsulAgent implements AutoCloseable {
                 by);
     }
 
-    /// The cluster's keys below this prefix, or nothing with status 404.
+    /// Reads the cluster's keys below a prefix. The status is 404 if there are none.
     Answer<List<Value>> tree(String prefix, ConsistencyMode mode, Deadline by)
             throws InterruptedException {
         QueryOptions options = query().consistencyMode(mode).build();
@@ -70,7 +69,7 @@ final class ConsulAgent implements AutoCloseable {
                 by);
     }
 
-    /// The names of all keys below this prefix, or nothing with status 404.
+    /// Lists the names of all keys below a prefix. The status is 404 if there are none.
     Answer<List<String>> keys(String prefix, ConsistencyMode mode, Deadline by)
             throws InterruptedException {
         QueryOptions options = query().consistencyMode(mode).build();
@@ -126,7 +125,7 @@ final class ConsulAgent implements AutoCloseable {
                 by);
     }
 
-    /// A consistent read.
+    /// Looks up a session with a consistent read.
     Answer<Optional<SessionInfo>> session(String id, Deadline by) throws InterruptedException {
         Call<Optional<SessionInfo>> call =
                 Call.of(consul ->
@@ -136,7 +135,9 @@ final class ConsulAgent implements AutoCloseable {
 
     // ---- services
 
-    /// @param tlsServerName for the service's check; the client's model has no such field
+    /// Registers a service with the local Consul agent.
+    ///
+    /// @param tlsServerName the server name for the service's health check. It is passed separately because consul-client's model has no such field
     Answer<String> register(Registration service, @Nullable String tlsServerName, Deadline by)
             throws InterruptedException {
         Call<String> call =

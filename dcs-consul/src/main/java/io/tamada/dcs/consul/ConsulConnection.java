@@ -14,7 +14,7 @@ import org.kiwiproject.consul.option.ConsistencyMode;
 record ConsulConnection(ConsulAgent agent, ConsulSettings settings, Context context)
         implements DcsConnection {
 
-    /// A key that only a rule for the whole namespace covers.
+    /// The name of a key that only an ACL rule for the whole namespace covers. Reading it tests the token's access.
     private static final String ANY_CLUSTER = "tamada-any-cluster";
 
     @Override
@@ -32,8 +32,7 @@ record ConsulConnection(ConsulAgent agent, ConsulSettings settings, Context cont
                 context.timings().ttl());
     }
 
-    /// Consul omits the keys that the token cannot read from a list. A request for a single key
-    /// shows first whether it may read the namespace.
+    /// Lists the clusters of the namespace. Consul omits keys that the token cannot read from a list, so a request for a single key first checks that the token may read the namespace.
     @Override
     public Listing clusters(Deadline by) throws InterruptedException {
         String prefix = KeyPaths.prefixOf(context.namespace()).substring(1);

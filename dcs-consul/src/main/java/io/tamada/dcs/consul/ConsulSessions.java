@@ -29,7 +29,7 @@ final class ConsulSessions {
     private static final System.Logger LOG = System.getLogger(ConsulSessions.class.getName());
     private static final int FACTOR = 2;
 
-    /// As in `must be between [10s=10000000000, 24h0m0s=86400000000000]`.
+    /// Extracts the minimum TTL from an error such as `must be between [10s=10000000000, 24h0m0s=86400000000000]`.
     private static final Pattern LIMITS =
             Pattern.compile("Invalid Session TTL.*between \\[([0-9a-zµ.]+)");
 
@@ -42,7 +42,7 @@ final class ConsulSessions {
     private volatile Duration least = Duration.ZERO;
     private volatile @Nullable Origin latest;
 
-    /// The agent through which a session was opened.
+    /// A session and the address of the Consul agent through which it was opened.
     private record Origin(Session session, URI agent) {}
 
     ConsulSessions(ConsulAgent agent, Keys keys, String name, List<String> checks) {
@@ -92,8 +92,7 @@ final class ConsulSessions {
         return result;
     }
 
-    /// A session belongs to the node of the agent that has created it, and ends at once when that
-    /// node leaves, whichever agent renews it.
+    /// Whether the session was opened through a Consul agent other than the one now in use. A session belongs to the node of the agent that created it, and ends as soon as that node leaves, whichever agent renews it.
     boolean isOutdated(Session session) {
         Origin origin = latest;
         return origin != null
@@ -139,11 +138,7 @@ final class ConsulSessions {
 
     /// Renews a session that a leader lease depends on.
     ///
-    /// A Consul leader renews sessions without asking the other servers, even after they have
-    /// replaced it. A consistent read therefore comes first. It shows that the leader was in office
-    /// during this call, so a successor starts the session's timer later than the call began. A
-    /// read after the renewal could be answered by that successor. This assumes that the local
-    /// agent does not change from the new leader to the former one between the two requests.
+    /// A Consul leader renews sessions without asking the other servers, even after they have replaced it. A consistent read therefore comes first. It proves that the server was still the leader during this call, so any new leader starts the session's timer after the call began. A read after the renewal would not prove this, because the new leader could answer it. This assumes that the local agent does not switch from the new leader back to the former one between the two requests.
     SessionResult renew(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
         return switch (agent.session(session.id(), by)) {
@@ -171,8 +166,7 @@ final class ConsulSessions {
         };
     }
 
-    /// A restarted server reports sessions as missing until it has replayed its log. Only a
-    /// consistent read waits for that.
+    /// Checks whether a session that Consul reported as missing is really gone. A restarted server reports sessions as missing until it has replayed its log, and only a consistent read waits for that.
     private SessionResult missing(Session session, Deadline by) throws InterruptedException {
         return switch (agent.session(session.id(), by)) {
             case Answer.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);

@@ -163,8 +163,7 @@ final class ConsulStore implements KeyValueStore {
         };
     }
 
-    /// Consul moves a key to another session only after it is released. If another session owns the
-    /// key, it is deleted and recreated in one transaction.
+    /// Writes a key that belongs to a session. Consul does not lock a key that another session holds, so such a key is deleted and recreated in one transaction.
     private WriteResult owned(
             String key, String value, Precondition when, String session, Deadline by)
             throws InterruptedException {
@@ -183,6 +182,8 @@ final class ConsulStore implements KeyValueStore {
                 : first;
     }
 
+    /// Starts a transaction that requires the key to be at an index.
+    ///
     /// @param index -1 for no condition
     private static Transaction guarded(String path, long index) {
         Transaction transaction = new Transaction(path);
@@ -250,6 +251,8 @@ final class ConsulStore implements KeyValueStore {
                         : answered.problem());
     }
 
+    /// Reports a successful write to the watch and returns its result.
+    ///
     /// @param index the index of the change; null if unknown
     private WriteResult done(@Nullable Long index) {
         watch.wrote(index);
@@ -270,7 +273,7 @@ final class ConsulStore implements KeyValueStore {
                 if (transaction.wrote(found)) {
                     return done(found.getModifyIndex());
                 }
-                // A first copy that is still in transit is refused for the same reason.
+                // If the first copy is still in transit, Consul will refuse it for the same reason.
                 if (transaction.leftUntouched(found) && refusal.status() == ROLLED_BACK) {
                     return refused(refusal);
                 }

@@ -27,7 +27,7 @@ final class ConsulWatch implements AutoCloseable {
 
     private static final Duration WAIT = Duration.ofSeconds(20);
 
-    /// Consul adds up to one sixteenth to the requested wait time.
+    /// The timeout of a blocking query. Consul adds up to one sixteenth to the requested wait time.
     private static final Duration GIVEN_UP = Duration.ofSeconds(25);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -42,7 +42,7 @@ final class ConsulWatch implements AutoCloseable {
     /// The last response; null while Consul is unreachable.
     private volatile @Nullable Seen last;
 
-    /// The index of this client's last write, which a response must include.
+    /// The index of this client's last write. A response with a lower index is outdated.
     private final AtomicLong written = new AtomicLong();
 
     /// The number of this client's writes with an unknown index. Only a query started after them is
@@ -83,9 +83,10 @@ final class ConsulWatch implements AutoCloseable {
         stop();
     }
 
-    /// A response and its arrival time, until which nothing else had changed.
+    /// The response to a blocking query.
     ///
     /// @param index the index for the next query
+    /// @param atNanos when the response arrived; the keys were current at that time
     /// @param unnumbered the number of writes with an unknown index when the query started
     private record Seen(long index, List<Entry> entries, long atNanos, long unnumbered) {
         Map<String, Revision> revisions() {

@@ -33,7 +33,7 @@ record Keys(KeyPaths paths) {
         try {
             return values.stream().flatMap(value -> entry(value).stream()).toList();
         } catch (IllegalArgumentException _) {
-            // A value is not Base64.
+            // One of the values is not valid Base64.
             return null;
         }
     }

@@ -30,7 +30,7 @@ final class ServiceRegistration implements AutoCloseable {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    /// Everything whose change needs a new registration.
+    /// The desired registration. A change of any component requires a new registration.
     ///
     /// @param token the Consul agent keeps using the token that a service was registered with
     private record Wanted(
@@ -58,8 +58,7 @@ final class ServiceRegistration implements AutoCloseable {
     private volatile boolean closed;
     private @Nullable Thread working;
 
-    /// What Consul last accepted from this process. Its tags are not read back, because other tools
-    /// may override them. Used only by the background thread.
+    /// The last registration that Consul accepted from this process. Its tags are not read back, because other tools may override them. Only the background thread uses this field.
     private @Nullable Wanted accepted;
 
     ServiceRegistration(
@@ -93,7 +92,7 @@ final class ServiceRegistration implements AutoCloseable {
     synchronized void reload(ConsulSettings.Service settings, @Nullable String changedToken) {
         template = template.with(settings);
         token = changedToken;
-        // Before the first status, the service of the previous process may still be right.
+        // Until the member has published a status, leave the service alone: the registration of the previous process may still be correct.
         if (status != null) {
             update();
         }
@@ -185,7 +184,7 @@ final class ServiceRegistration implements AutoCloseable {
     private @Nullable String order(@Nullable Wanted goal) throws InterruptedException {
         Deadline by = Deadline.after(time, REQUEST_MAX);
         if (goal == null) {
-            // The list shows whether it is gone; for an unknown service Consul returns an error.
+            // Consul returns an error for an unknown service, so only the list of services shows whether the service is gone.
             accepted = null;
             return error(agent.deregister(id, by));
         }
@@ -206,7 +205,7 @@ final class ServiceRegistration implements AutoCloseable {
         };
     }
 
-    /// Waits briefly for the last change, which is usually the deregistration.
+    /// Stops the background thread. Waits briefly for it to apply the last change, which is usually the deregistration.
     @Override
     public void close() {
         closed = true;

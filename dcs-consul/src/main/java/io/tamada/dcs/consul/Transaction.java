@@ -24,7 +24,7 @@ final class Transaction {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /// Clients that read JSON numbers as doubles keep it exact.
+    /// The upper bound of the random number. Up to this value it stays exact in clients that read JSON numbers as doubles.
     private static final long MARK_MAX = 1L << 53;
 
     private final String path;
@@ -91,8 +91,7 @@ final class Transaction {
         return this;
     }
 
-    /// Whether a duplicate is harmless. Otherwise the second copy could overwrite, delete or
-    /// restore what another member has changed since the first.
+    /// Whether the transaction can safely be sent twice. Otherwise the second copy could overwrite, delete or restore what another member has changed since the first.
     boolean isRepeatable() {
         return repeatable;
     }
@@ -108,7 +107,7 @@ final class Transaction {
         return operations.getLast().value().isEmpty();
     }
 
-    /// Whether the key is as this repeatable transaction wrote it.
+    /// Whether the key holds the value, session and flags that this repeatable transaction writes.
     boolean wrote(Value found) {
         Operation last = operations.getLast();
         return found.getFlags() == mark

@@ -52,13 +52,13 @@ final class Transport implements AutoCloseable {
 
     private record Server(URI url, InetAddress address) implements Dns {
 
-        /// OkHttp shares connections only between clients with equal resolvers.
+        /// Resolves the host to this server's address. The record is itself the resolver, because OkHttp shares connections only between clients with equal resolvers.
         @Override
         public List<InetAddress> lookup(String host) {
             return List.of(address);
         }
 
-        /// TLS does not accept a host name with an underscore, which [URI] does not recognize.
+        /// Returns the URL for requests. A host name with an underscore is replaced by the IP address, because TLS does not accept it. [URI] reports no host for such a name.
         HttpUrl httpUrl() {
             HttpUrl named = HttpUrl.get(url.toString());
             return url.getHost() != null
@@ -108,7 +108,7 @@ final class Transport implements AutoCloseable {
         PemTls tls = settings.tls();
         if (tls != null) {
             try {
-                // The context's sockets check the host name.
+                // The sockets of the TLS context verify the host name, so OkHttp need not.
                 http.sslSocketFactory(tls.httpsContext().getSocketFactory(), tls.trustManager())
                         .hostnameVerifier((_, _) -> true);
             } catch (IOException e) {
@@ -145,6 +145,8 @@ final class Transport implements AutoCloseable {
         return address;
     }
 
+    /// Sends later requests to another Consul agent.
+    ///
     /// @throws IllegalArgumentException if the protocol differs
     void moveTo(URI changed) {
         if (!changed.getScheme().equals(address.getScheme())) {
@@ -154,7 +156,7 @@ final class Transport implements AutoCloseable {
         address = changed;
     }
 
-    /// Returns with the first answer, or when no server can give one by the deadline.
+    /// Sends a call to the servers in turn. Returns the first usable response, or the failure if there is none by the deadline.
     <T> Answer<T> send(Call<T> call, Repeat repeat, Deadline by) throws InterruptedException {
         Result<Answer.Answered<T>> result =
                 calls.call(repeat, by, (server, permit) -> attempt(server, permit, call, by));
@@ -249,7 +251,7 @@ final class Transport implements AutoCloseable {
         return client;
     }
 
-    /// Closing the idle connections is not enough: over HTTP/2 the watch keeps the dead one busy.
+    /// Gives later requests a new connection pool. Closing the idle connections is not enough: over HTTP/2, the watch keeps a dead connection in use.
     private synchronized void replace(OkHttpClient used) {
         if (client.equals(used) && !closed) {
             client = used.newBuilder().connectionPool(new ConnectionPool()).build();
@@ -265,12 +267,11 @@ final class Transport implements AutoCloseable {
         client.connectionPool().evictAll();
     }
 
-    /// The client accepts no other interceptor than this one, which chooses the server and sends
-    /// the request.
+    /// Chooses the server and sends the request. It extends the failover interceptor because consul-client accepts no other kind.
     private final class Routing extends ConsulFailoverInterceptor {
 
         Routing() {
-            // The strategy that this sets up is never used.
+            // The superclass requires a failover strategy, which is never used.
             super(List.of(HostAndPort.fromHost(Consul.DEFAULT_HTTP_HOST)), 1);
         }
 
@@ -298,7 +299,7 @@ final class Transport implements AutoCloseable {
             try {
                 return current == null ? request : request.header("X-Consul-Token", current);
             } catch (IllegalArgumentException _) {
-                // That exception quotes the token.
+                // The original exception is dropped, because its message contains the token.
                 throw new IOException(
                         "consul.token contains a character that is not valid in an HTTP header");
             }

@@ -42,16 +42,15 @@ final class Channels implements AutoCloseable {
     private static final int KEEPALIVE_TIMEOUT_SECONDS = 3;
     private static final int LOOP_ENDS_WITHIN_MILLIS = 200;
 
-    /// One thread serves all connections. The library's shared thread would live for a second after
-    /// its last use, and an exiting JVM waits for threads that are blocked on the network.
+    /// The one network thread for all connections. gRPC's shared thread is not used: it lives for a second after its last use, and an exiting JVM waits for threads that are blocked on the network.
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(
                     1, PlatformThreads.factory("etcd"), NioIoHandler.newFactory());
 
-    /// A response takes several times its size of the heap.
+    /// The size limit of a response, which needs several times its size on the heap.
     private static final int MESSAGE_BYTES_MAX = 4_000_000;
 
-    /// A few messages per minute need no pool, and gRPC's pool retains 4 MB.
+    /// Allocates buffers without a pool. gRPC's pool retains 4 MB, and a few messages per minute do not need one.
     private static final ByteBufAllocator BUFFERS = new UnpooledByteBufAllocator(false);
 
     private static final ApplicationProtocolConfig HTTP2 =
@@ -65,7 +64,7 @@ final class Channels implements AutoCloseable {
     private final @Nullable PemTls tls;
     private final Map<Endpoint, ManagedChannel> open = new HashMap<>();
 
-    /// Has a channel once for each attempt that [#hold]s it.
+    /// The channels in use. A channel appears once for each call of [#hold] that has not been released.
     private final List<ManagedChannel> held = new ArrayList<>();
 
     private @Nullable SslContext context;
@@ -90,8 +89,7 @@ final class Channels implements AutoCloseable {
         return open.computeIfAbsent(endpoint, this::connect);
     }
 
-    /// Closes the channels of servers that are no longer known, or all channels if TLS was switched
-    /// on or off. Calls in progress go on, because a name server may rotate its answers.
+    /// Closes the channels of servers that are no longer known, or all channels if TLS was switched on or off. Calls in progress may finish, because a server can drop out of the list only because DNS rotates its answers.
     private void prune() {
         boolean all = encrypted != servers.areEncrypted();
         encrypted = servers.areEncrypted();
@@ -106,7 +104,7 @@ final class Channels implements AutoCloseable {
                 });
     }
 
-    /// Given an address, gRPC asks neither the resolver nor the JVM's web proxy.
+    /// Creates a channel to the server's IP address, so that gRPC uses neither its own resolver nor the JVM's HTTP proxy.
     private ManagedChannel connect(Endpoint endpoint) {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(bare(endpoint.socket()))
@@ -125,7 +123,7 @@ final class Channels implements AutoCloseable {
                 .build();
     }
 
-    /// gRPC would reject some of the names that an address can carry.
+    /// Removes the host name from a socket address, because gRPC rejects some host names.
     private static InetSocketAddress bare(InetSocketAddress socket) {
         return new InetSocketAddress(
                 InetAddress.ofLiteral(socket.getAddress().getHostAddress()), socket.getPort());
@@ -139,7 +137,7 @@ final class Channels implements AutoCloseable {
         return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
-    /// The files are first read here, so that a member can start while they are being written.
+    /// Returns the TLS context. The TLS files are not read before the first call, so that a member can start while they are being written.
     private SslContext context(PemTls files) {
         if (context == null) {
             try {
@@ -182,10 +180,9 @@ final class Channels implements AutoCloseable {
         }
     }
 
-    /// Keeps a channel open until [#letGo], even if it is retired. An attempt can need several
-    /// requests: a login, and the same request again.
+    /// Keeps a channel open until [#letGo] is called, even if it is retired. One attempt can need several requests: the request, a login, and the request again.
     ///
-    /// @return false if it is closed already
+    /// @return false if the channel is already closed
     synchronized boolean hold(ManagedChannel channel) {
         return !channel.isShutdown() && held.add(channel);
     }

@@ -11,13 +11,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the etcd cluster to use if the servers belong to several. The client stays with the
-/// cluster that responded first, until most of the configured addresses show another one. That the
-/// known cluster is unreachable is no reason to change: the other members may still be using it.
+/// Chooses which etcd cluster to use if the servers belong to several. The client stays with the cluster that responded first, until most of the configured addresses report another cluster ID. It does not switch merely because that cluster is unreachable: the other members may still be using it.
 ///
-/// The cluster ID does not show which keys are current: it is a hash of the founding servers' URLs
-/// and token, so a restore may keep or change it. The members find that out from each other. Not
-/// thread-safe.
+/// The cluster ID does not show which cluster has the current keys. It is a hash of the initial servers' URLs and the cluster token, so a restore may keep or change it. The members learn from each other which keys are current. This class is not thread-safe.
 final class ClusterChoice {
 
     static final AlarmCode FOREIGN =
@@ -53,10 +49,10 @@ final class ClusterChoice {
         foreign.clear();
     }
 
-    /// Records the cluster ID of a response.
+    /// Records the cluster ID of a response, and decides whether the server may be used.
     ///
-    /// @param id 0 if it has none
-    /// @return why the server must not be used; null if it may be
+    /// @param id 0 if the response has none
+    /// @return why the server must not be used; null if it may be used
     @Nullable String objection(Endpoint server, long id, Addresses addresses) {
         if (id == 0) {
             return isForeign(server) ? describe(server) : null;
@@ -81,8 +77,7 @@ final class ClusterChoice {
         return null;
     }
 
-    /// A discovered server that still works is a vote for the known cluster. Otherwise a member
-    /// with one configured address would follow that server out of a healthy cluster.
+    /// Whether most servers report the given cluster ID. Each discovered server that still works counts for the current cluster. Otherwise a member with one configured address would leave a healthy cluster when that one server changes its ID.
     private boolean hasMajority(Endpoint server, long id, Addresses addresses) {
         List<Endpoint> configured = inFamilyOf(server, addresses.configured());
         long agreeing =
@@ -95,8 +90,7 @@ final class ClusterChoice {
         return 2 * agreeing > configured.size() + working;
     }
 
-    /// A name with IPv4 and IPv6 addresses lists each server twice, and etcd may listen on only one
-    /// of them. Of such a name, this keeps the addresses of the same kind as the given server's.
+    /// For each host name with both IPv4 and IPv6 addresses, keeps only the addresses in the given server's family. Such a name lists each server twice, and etcd may listen on only one of the two addresses.
     private static List<Endpoint> inFamilyOf(Endpoint server, List<Endpoint> all) {
         List<Endpoint> same = all.stream().filter(other -> isV6(other) == isV6(server)).toList();
         List<Endpoint> names = same.stream().map(Endpoint::name).toList();

@@ -15,12 +15,12 @@ final class Discovery {
 
     static final Duration REFRESH_INTERVAL = Duration.ofMinutes(5);
 
-    /// Doubles with each failure, up to the refresh interval.
+    /// The first delay after a failed request. It doubles with each failure, up to the refresh interval.
     static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /// The first call waits a little for the list, since one server may be all that is known.
+    /// How long the first call waits for the member list. Until the list arrives, only one server may be known.
     private static final Duration FIRST_WAIT = Duration.ofMillis(500);
 
     private final Servers servers;
@@ -64,7 +64,7 @@ final class Discovery {
                 var _ = request.join(by.within(FIRST_WAIT).remaining());
             }
         } catch (OutOfMemoryError _) {
-            // The operating system refuses another thread.
+            // The operating system could not create another thread.
             finished(List.of());
         }
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The client address of an etcd server.
 ///
-/// @param address one of the host's addresses, each of which is a server; null before the lookup
+/// @param address one IP address of the host; null before the lookup. Each address of a host is treated as a separate server
 record Endpoint(String host, int port, @Nullable InetAddress address) {
 
     static final int DEFAULT_PORT = 2379;
@@ -52,11 +52,13 @@ record Endpoint(String host, int port, @Nullable InetAddress address) {
         return new Endpoint(host, port);
     }
 
-    /// Whether both lead to one address and port, under whichever names.
+    /// Whether both endpoints have the same IP address and port, regardless of their host names.
     boolean hasSameSocket(Endpoint other) {
         return address != null && address.equals(other.address) && port == other.port;
     }
 
+    /// Returns the IP address and port.
+    ///
     /// @throws UncheckedIOException if the name is not resolved
     InetSocketAddress socket() {
         if (address == null) {
@@ -71,13 +73,12 @@ record Endpoint(String host, int port, @Nullable InetAddress address) {
         return withPort(socket().getAddress().getHostAddress());
     }
 
-    /// Returns `host:port`. Neither gRPC nor the JDK's HTTP client accepts a name with an
-    /// underscore.
+    /// Returns `host:port`, or `address:port` if the name contains an underscore, which neither gRPC nor the JDK's HTTP client accepts.
     String authority() {
         return host.contains("_") ? literal() : withPort(host);
     }
 
-    /// Whether the host is given by a name that a certificate can have.
+    /// Whether the host is a DNS name that is valid in a certificate: not an IP address, and without an underscore.
     boolean hasDnsName() {
         return !host.matches(".*[_:].*|[0-9.]+");
     }

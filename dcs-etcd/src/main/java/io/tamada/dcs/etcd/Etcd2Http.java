@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// Sends etcd v2 API requests to any server that responds, each with a deadline.
 final class Etcd2Http implements AutoCloseable {
 
-    /// Includes the TLS handshake. Other servers are tried in the meantime.
+    /// The connect timeout, including the TLS handshake. Other servers are tried in the meantime.
     private static final Duration CONNECTING = Duration.ofSeconds(10);
 
     private static final Etcd2Reply.NoResponse CLOSED =
@@ -142,7 +142,7 @@ final class Etcd2Http implements AutoCloseable {
     private Outcome<Answered> send(
             Endpoint server, Permit permit, Call call, Repeat repeat, Deadline by)
             throws InterruptedException {
-        // This HTTP client cannot connect without sending, so a harmless request goes first.
+        // A write that may have been received cannot be retried elsewhere. This HTTP client cannot connect without sending, so a harmless request tests the server first. It also reveals the cluster ID.
         boolean mayBeLost =
                 repeat == Repeat.NEVER
                         && !servers.order().isPreferred(server)
@@ -203,7 +203,7 @@ final class Etcd2Http implements AutoCloseable {
         }
     }
 
-    /// The stream is read on a thread of the client, and fails when the request is cancelled.
+    /// Parses a directory listing as a stream, and keeps only the cluster's keys. The stream is read on a thread of the HTTP client, and fails when the request is cancelled.
     private static BodySubscriber<String> listing(ResponseInfo head, String prefix) {
         if (head.statusCode() != 200) {
             return BodySubscribers.limiting(
@@ -221,7 +221,7 @@ final class Etcd2Http implements AutoCloseable {
     }
 
     private HttpRequest.Builder request(Endpoint server, Call call) {
-        // A reverse proxy may need the name, which this client takes only from the URL.
+        // Use the host name where possible: a reverse proxy may need the Host header, which this HTTP client takes only from the URL.
         String address =
                 (servers.areEncrypted() ? "https://" : "http://")
                         + (servers.isFoundByName(server) ? server.authority() : server.literal());

@@ -12,7 +12,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps an HTTP client for each name that a certificate must match when a URL has the address.
+/// Keeps one HTTP client for each TLS server name. A request's URL may contain only the IP address, so the client supplies the name that the certificate must match.
 final class Etcd2Lines implements AutoCloseable {
     private static final int LINES_MAX = 16;
 
@@ -27,7 +27,9 @@ final class Etcd2Lines implements AutoCloseable {
         this.connecting = connecting;
     }
 
-    /// @throws UncheckedIOException if closed
+    /// Returns the HTTP client for a server.
+    ///
+    /// @throws UncheckedIOException if this object is closed
     synchronized HttpLine to(Endpoint server) {
         if (closed) {
             throw new UncheckedIOException("the DCS client is closed", new IOException());

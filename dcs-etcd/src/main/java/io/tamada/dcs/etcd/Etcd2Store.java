@@ -232,8 +232,9 @@ final class Etcd2Store implements DistributedConfigStore {
         return Etcd2Http.keys(paths.absolute(key));
     }
 
-    /// @return false for a revision that etcd cannot have issued; etcd would treat zero as no
-    ///   condition
+    /// Adds the precondition to the query parameters.
+    ///
+    /// @return false for a revision that etcd cannot have issued; etcd would treat zero as no condition
     private static boolean guard(Map<String, String> query, Precondition when) {
         switch (when) {
             case Precondition.Absent _ -> query.put("prevExist", "false");
@@ -320,6 +321,8 @@ final class Etcd2Store implements DistributedConfigStore {
         return reply instanceof Answered answered && answered.isRefusal();
     }
 
+    /// Converts the reply to a write of the leader key into a result, and records the grant if there is one.
+    ///
     /// @param wanted the requested TTL, which etcd grants unchanged
     private LeaseResult granted(Etcd2Reply reply, MemberName holder, Duration wanted) {
         return switch (reply) {
@@ -353,11 +356,11 @@ final class Etcd2Store implements DistributedConfigStore {
         ttl = renewal.ttl();
         LeaseResult result = renewed(renewal, by);
         if (result instanceof LeaseResult.Unknown && !by.hasPassed()) {
-            // A copy whose response was lost may have changed the revision.
+            // A renewal whose response was lost may have changed the revision, so try once more.
             result = renewed(renewal, by);
         }
         if (result instanceof LeaseResult.Granted && published) {
-            // The next read of the cluster shows whether the member key still exists.
+            // The result is ignored, because the next read of the cluster shows whether the member key still exists.
             var _ = renew(KeyPaths.key(DcsKey.member(held.holder())), null, renewal.ttl(), by);
         }
         return result;

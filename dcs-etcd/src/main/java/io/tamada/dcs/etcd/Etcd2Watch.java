@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// one ended.
 final class Etcd2Watch implements AutoCloseable {
 
-    /// A connection that was lost without notice is replaced after this time.
+    /// The timeout of one long poll. A connection that was lost without notice is replaced after this time.
     private static final Duration WAIT = Duration.ofSeconds(30);
 
     private static final Duration LOOK = Duration.ofSeconds(3);

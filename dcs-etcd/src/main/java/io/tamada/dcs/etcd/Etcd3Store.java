@@ -56,10 +56,10 @@ final class Etcd3Store implements KeyValueStore {
     private static final String NOT_OWNED =
             "the key is owned by another session or no longer exists";
 
-    /// How often one call renews a lease while the Raft term keeps changing.
+    /// The maximum number of renewals in one call, if the Raft term keeps changing.
     private static final int RENEWALS_MAX = 3;
 
-    /// Far more keys than members write, and few enough for the heap.
+    /// The maximum number of keys in one read. It is far more than members write, and small enough for the heap.
     private static final int KEYS_MAX = 5_000;
 
     private final Etcd3Wire wire;
@@ -69,7 +69,7 @@ final class Etcd3Store implements KeyValueStore {
     private final Etcd3Watch watch;
     private final AccessDenial denial = new AccessDenial();
 
-    /// Whether other clients keep so much below the cluster's prefix that it cannot be read whole.
+    /// Whether other clients store so much below the cluster's prefix that it cannot be read in one request.
     private volatile boolean crowded;
 
     Etcd3Store(Etcd3Wire wire, KeyPaths paths) {
@@ -120,8 +120,7 @@ final class Etcd3Store implements KeyValueStore {
         };
     }
 
-    /// One range is preferred, because older releases of etcd refuse even a transaction that only
-    /// reads while their database is full.
+    /// Reads all keys below the prefix, or only the cluster's own if there are too many. A range request is preferred, because older etcd releases refuse even a read-only transaction while their database is full.
     private Reply<RangeResponse> allKeys(Deadline by) throws InterruptedException {
         RangeRequest request =
                 RangeRequest.newBuilder()
@@ -199,7 +198,7 @@ final class Etcd3Store implements KeyValueStore {
     public WriteResult remove(String key, Precondition when, Deadline by)
             throws InterruptedException {
         TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(deletion(key));
-        // Only a missing key satisfies a revision that etcd cannot have issued.
+        // If etcd cannot have issued the revision, the deletion succeeds only if the key is already missing.
         if (!guard(txn, key, when)) {
             guard(txn, key, Precondition.absent());
         }
@@ -280,6 +279,8 @@ final class Etcd3Store implements KeyValueStore {
                 .build();
     }
 
+    /// Adds the precondition to the transaction.
+    ///
     /// @return false for a revision that etcd cannot have issued
     private boolean guard(TxnRequest.Builder txn, String key, Precondition when) {
         Compare.Builder compare =
@@ -354,9 +355,7 @@ final class Etcd3Store implements KeyValueStore {
         };
     }
 
-    /// A renewal does not go through Raft, so a stalled former etcd leader can acknowledge it while
-    /// its successor lets the lease expire. It therefore counts only if a linearizable read
-    /// afterwards finds the same Raft term. Any later leader restarts the TTL.
+    /// Renews a session that a leader lease depends on. A renewal does not go through Raft, so a stalled former etcd leader can acknowledge it while the new leader lets the lease expire. The renewal is therefore accepted only if a linearizable read afterwards finds the same Raft term. Any later leader restarts the TTL.
     @Override
     public SessionResult renewSession(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
@@ -390,12 +389,14 @@ final class Etcd3Store implements KeyValueStore {
         return new SessionResult.Unknown("the lease was renewed only by a former etcd leader");
     }
 
-    /// No fencing depends on this renewal, so it is not confirmed, and does not confirm the cache.
+    /// Renews a session without the confirming read, because no fencing depends on this renewal. It therefore does not show that the cache is current.
     @Override
     public SessionResult keepSession(Session session, Deadline by) throws InterruptedException {
         return keepAlive(session, by).result();
     }
 
+    /// The result of a lease renewal.
+    ///
     /// @param term the Raft term that the server knew before it renewed the lease
     private record Renewal(SessionResult result, long term) {}
 

@@ -43,7 +43,7 @@ final class Etcd3Watch implements AutoCloseable {
     private volatile @Nullable Events current;
     private volatile boolean closed;
 
-    /// Whether the last stream was established. Only the wire's thread uses it.
+    /// Whether the last stream was established. Only the watch thread of [Etcd3Wire] uses this field.
     private boolean followed = true;
 
     Etcd3Watch(Etcd3Wire wire, Keys keys, KeyCache cache) {
@@ -74,7 +74,7 @@ final class Etcd3Watch implements AutoCloseable {
                 events.open(signed);
             }
         } catch (InterruptedException _) {
-            // The wire is closed.
+            // The client was closed.
             Thread.currentThread().interrupt();
         } catch (IllegalStateException _) {
             events.end();
@@ -102,7 +102,7 @@ final class Etcd3Watch implements AutoCloseable {
         }
     }
 
-    /// One stream. Running it ends it, as the wire does when it leaves the stream's server.
+    /// One watch stream. [#run] ends the stream; [Etcd3Wire] calls it when it switches to another server.
     private final class Events implements StreamObserver<WatchResponse>, Runnable {
 
         private @Nullable StreamObserver<WatchRequest> requests;
@@ -192,8 +192,7 @@ final class Etcd3Watch implements AutoCloseable {
             subscribers.tell(hints);
         }
 
-        /// A member that has only advanced its WAL position is no reason for an HA cycle. Any other
-        /// change of its key is, above all the leader's lease renewal.
+        /// Returns the hint for a changed key. A member that has only advanced its WAL position does not trigger an HA cycle. Any other change of a member key does, in particular the leader's lease renewal.
         private Hint hint(String key, KeyValue now, boolean gone) {
             Hint hint = KeyPaths.hint(key);
             if (hint != Hint.MEMBERS || gone) {

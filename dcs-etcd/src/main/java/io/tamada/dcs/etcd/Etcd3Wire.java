@@ -57,7 +57,7 @@ final class Etcd3Wire implements AutoCloseable {
     private final ScheduledExecutorService streams =
             Executors.newSingleThreadScheduledExecutor(PlatformThreads.factory("etcd-watch"));
 
-    /// The server that has the stream, and how to make the stream start again.
+    /// An open watch stream: its server, and the action that restarts it.
     private record Watched(Endpoint server, Runnable restart) {}
 
     /// Applies the addresses and credentials of the changed settings. Other values are ignored.
@@ -89,8 +89,7 @@ final class Etcd3Wire implements AutoCloseable {
         return Stream.concat(version.problems().stream(), servers.problems().stream()).toList();
     }
 
-    /// Asks the servers for their versions, and finds those of another cluster before they are
-    /// needed.
+    /// Asks the servers for their versions. It also checks their cluster IDs, so that a server of another etcd cluster is reported before a call needs it.
     private List<String> survey(EtcdVersions query, Deadline by) throws InterruptedException {
         List<String> versions = query.versions(by);
         for (Endpoint server : servers.unlisted()) {
@@ -104,7 +103,7 @@ final class Etcd3Wire implements AutoCloseable {
         return versions;
     }
 
-    /// Returns why a server must get no request; null if nothing is known against it.
+    /// Returns why no request may be sent to a server, or null if it may be used. A server whose cluster is unknown is first asked for its cluster ID.
     private @Nullable String objection(Endpoint server, ManagedChannel channel, Deadline by)
             throws InterruptedException {
         if (!servers.isDoubted(server)) {
@@ -135,7 +134,7 @@ final class Etcd3Wire implements AutoCloseable {
 
     private record Response<A>(Link from, Reply<A> reply) {}
 
-    /// Returns with the first answer, or when no server can give one by the deadline.
+    /// Sends a call to the servers in turn. Returns the first usable response, or the failure if there is none by the deadline.
     <Q, A> Reply<A> call(MethodDescriptor<Q, A> method, Q request, Repeat repeat, Deadline by)
             throws InterruptedException {
         Result<Response<A>> result =
@@ -243,7 +242,7 @@ final class Etcd3Wire implements AutoCloseable {
         }
     }
 
-    /// gRPC reveals why a channel has failed only in the status of a call, which fails at once.
+    /// Describes why a channel could not connect. gRPC reveals the cause only in the status of a call, so this makes one, which fails at once.
     private String whyUnreachable(ManagedChannel channel, Deadline by) throws InterruptedException {
         Throwable cause = null;
         if (servers.areEncrypted()
@@ -280,8 +279,7 @@ final class Etcd3Wire implements AutoCloseable {
 
     /// Returns an established connection for a stream.
     ///
-    /// @param moved called when calls have moved to another connection. A stream to a lost host
-    ///   would stay silent until its keepalive fails
+    /// @param moved called when calls have switched to another connection, so that the stream can follow. A stream to a lost host would otherwise deliver nothing until its keepalive fails
     /// @return null if no server is reachable in time
     EtcdAuthentication.@Nullable Signed stream(Deadline by, Runnable moved)
             throws InterruptedException {
@@ -310,7 +308,7 @@ final class Etcd3Wire implements AutoCloseable {
         try {
             var _ = streams.schedule(step, delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException _) {
-            // Closed.
+            // The client was closed.
         }
     }
 

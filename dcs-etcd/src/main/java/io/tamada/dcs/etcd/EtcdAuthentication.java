@@ -97,8 +97,7 @@ final class EtcdAuthentication {
         return new Signed(withToken(channel));
     }
 
-    /// Whether a valid read failed because of the login or its roles. A wrong password and a
-    /// missing user name are invalid arguments to etcd.
+    /// Whether a valid read failed because of the credentials or the user's roles. etcd reports a wrong password and a missing user name as invalid arguments.
     static boolean isDenial(Status status) {
         return switch (status.getCode()) {
             case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> true;
@@ -111,6 +110,8 @@ final class EtcdAuthentication {
                 && AUTHENTICATION_REQUIRED.contains(status.getDescription());
     }
 
+    /// Logs in and stores the new token.
+    ///
     /// @return null if a new token was issued or authentication is disabled; otherwise the error
     private @Nullable Status renew(Channel channel, Login who, Deadline by)
             throws InterruptedException {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Supplies the servers for the calls of both API versions, from DNS SRV records if so configured.
 final class EtcdCalls implements ServerCalls.Servers<Endpoint> {
 
-    /// Short, so that a call succeeds soon after etcd has elected a leader.
+    /// The longest pause between attempts. It is short, so that a call succeeds soon after etcd has elected a leader.
     private static final Duration PAUSE_MAX = Duration.ofMillis(200);
 
     private final Servers servers;

@@ -16,7 +16,7 @@ abstract class EtcdProvider implements DcsProvider {
     private final String section;
     private final boolean assumed;
 
-    /// @param assumed whether a URL without a scheme means this version
+    /// @param assumed whether a URL without a scheme selects this API version
     EtcdProvider(String section, boolean assumed) {
         this.section = section;
         this.assumed = assumed;

@@ -108,7 +108,7 @@ record EtcdSettings(
                             .asSecret()
                             .asReloadable());
 
-    /// @param assumed whether this is the version that a URL without a scheme means
+    /// @param assumed whether a URL without a scheme selects this API version
     static StoreUrl url(boolean assumed) {
         return new StoreUrl(
                 Endpoint.DEFAULT_PORT,

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the servers for their versions over HTTP, which those without gRPC understand too.
+/// Asks the servers for their versions over HTTP, which also works with releases that have no gRPC.
 record EtcdVersions(Servers servers, @Nullable PemTls tls) implements ServerVersion.Query {
     /// etcd 2.0 responds in plain text.
     private static final Pattern VERSION =
@@ -41,7 +41,7 @@ record EtcdVersions(Servers servers, @Nullable PemTls tls) implements ServerVers
                 }
             }
         } catch (IllegalArgumentException | UncheckedIOException _) {
-            // The calls report a wrong name or certificate.
+            // An invalid name or certificate is reported by the ordinary calls.
         }
         return found;
     }

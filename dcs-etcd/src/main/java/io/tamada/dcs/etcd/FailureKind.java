@@ -15,8 +15,7 @@ enum FailureKind {
     /// The request may have been applied.
     UNKNOWN;
 
-    /// Sent before a request is proposed. They are matched by text because their codes differ
-    /// between releases: a learner answers `UNAVAILABLE` in 3.4 and `FAILED_PRECONDITION` in 3.6.
+    /// The errors that etcd returns before it proposes a request to Raft. They are matched by text because their codes differ between releases: a learner answers `UNAVAILABLE` in 3.4 and `FAILED_PRECONDITION` in 3.6.
     private static final Set<String> REJECTED =
             Set.of(
                     "etcdserver: rpc not supported for learner",
@@ -31,7 +30,7 @@ enum FailureKind {
             return CANNOT_SERVE;
         }
         return switch (status.getCode()) {
-            // Also an HTTP 404 from another service that now uses the address.
+            // This code also stands for an HTTP 404 from another service that now uses the address.
             case UNIMPLEMENTED -> CANNOT_SERVE;
             case NOT_FOUND,
                     ALREADY_EXISTS,

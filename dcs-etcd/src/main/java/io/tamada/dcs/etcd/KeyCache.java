@@ -38,8 +38,7 @@ final class KeyCache {
     /// The revision after this client's last write.
     private long written;
 
-    /// The revision and request time of the latest response, and the time until which the cache is
-    /// known to be complete.
+    /// The revision in the latest response. The next fields hold the time of its request, and whether and until when the cache is known to be complete.
     private long answered;
 
     private long answeredAt;

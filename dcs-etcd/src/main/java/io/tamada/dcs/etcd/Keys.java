@@ -33,7 +33,7 @@ record Keys(KeyPaths paths) {
         return Bytes.afterAll(paths.prefix());
     }
 
-    /// Requests for the keys that members write, without others below the prefix.
+    /// Returns range requests that cover only the keys that members write, and no other keys below the prefix.
     List<RangeRequest> own() {
         String members = paths.absolute(KeyPaths.MEMBERS);
         Stream<String> single = Stream.of(DcsKey.Single.values()).map(KeyPaths::key);

@@ -40,7 +40,7 @@ final class Servers {
         return order;
     }
 
-    /// The same, with the lookups that are due. Waits only for the name of the first server.
+    /// Like [#inOrder], but first starts the DNS lookups that are due. Waits only for the lookup of the first server.
     List<Endpoint> resolved(Deadline by) throws InterruptedException {
         List<Endpoint> names = names();
         for (Endpoint name : names) {
@@ -107,22 +107,22 @@ final class Servers {
         learned = List.copyOf(found);
     }
 
-    /// Whether a server must show its cluster ID before it gets a request.
+    /// Whether a server's cluster ID must be checked before a request is sent to it.
     synchronized boolean isDoubted(Endpoint server) {
         return cluster.isDoubted(server);
     }
 
-    /// Returns the configured servers that are neither identified nor in the member list.
+    /// Returns the configured servers whose cluster ID is not confirmed and that are not in etcd's member list.
     synchronized List<Endpoint> unlisted() {
         return expanded(configured).stream()
                 .filter(server -> isDoubted(server) && !learned.contains(server.name()))
                 .toList();
     }
 
-    /// Records the cluster ID of a response.
+    /// Records the cluster ID of a response, and decides whether the server may be used.
     ///
-    /// @param id 0 if it has none
-    /// @return why the server must not be used; null if it may be
+    /// @param id 0 if the response has none
+    /// @return why the server must not be used; null if it may be used
     synchronized @Nullable String objection(Endpoint server, long id) {
         List<Endpoint> discovered =
                 learned.stream().filter(name -> !configured.contains(name)).toList();

@@ -28,9 +28,7 @@ final class Unary {
         record Failure<A>(Status status) implements Result<A> {}
     }
 
-    /// A stream stays open until the response arrives, because etcd's gRPC proxy cancels a
-    /// half-closed one. It must not stay open longer: the proxy would go on renewing a lease by
-    /// itself.
+    /// Sends one request and waits for its response. A stream stays open until the response arrives, because etcd's gRPC proxy cancels a half-closed one. It must not stay open longer: the proxy would go on renewing a lease by itself.
     static <Q, A> Result<A> call(
             Channel channel, MethodDescriptor<Q, A> method, Q request, Deadline by)
             throws InterruptedException {
@@ -50,7 +48,7 @@ final class Unary {
             if (answer.state() != Future.State.SUCCESS) {
                 call.cancel("the caller has stopped waiting", null);
             } else if (streams) {
-                // etcd counts a cancelled stream as a failed request.
+                // Close the stream normally, because etcd counts a cancelled stream as a failed request.
                 call.halfClose();
             }
         }

@@ -26,8 +26,7 @@ sealed interface Answer {
             boolean lacksPermission)
             implements Answer {
 
-        /// A quota, an admission policy and a terminating namespace give the same status and reason
-        /// as a missing rule, so only the wording tells them apart.
+        /// Matches the message for a missing RBAC rule. A quota, an admission policy and a terminating namespace give the same status and reason, so only the wording distinguishes them.
         private static final Pattern UNAUTHORIZED =
                 Pattern.compile("forbidden: User \".*\" cannot \\w+ resource ");
 

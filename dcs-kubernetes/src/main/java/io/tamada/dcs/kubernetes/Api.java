@@ -53,7 +53,7 @@ final class Api implements AutoCloseable {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
     private static final int REQUESTS_MAX = 32;
 
-    /// A list has all pods of a cluster, and a pod has about a thousand values.
+    /// The maximum number of JSON values in a response. A list has all pods of a cluster, and a pod has about a thousand values.
     private static final int VALUES_MAX = 200_000;
 
     private static final MediaType JSON = MediaType.get("application/json");
@@ -109,7 +109,7 @@ final class Api implements AutoCloseable {
         }
     }
 
-    /// Runs when the connection has been established, and nothing has been sent.
+    /// Sends the request only if its permit allows it. This interceptor runs after the connection is established and before anything is sent.
     private static Response permitted(okhttp3.Interceptor.Chain chain) throws IOException {
         Permit permit = chain.request().tag(Permit.class);
         if (permit != null && !permit.take()) {
@@ -176,7 +176,7 @@ final class Api implements AutoCloseable {
                             }
                             return outcome;
                         });
-        // One server may be alone in this, for example with a wrong clock or signing key.
+        // Prefer another server next time: only this one may reject the credentials, for example because of a wrong clock or signing key.
         rejecting.forEach(servers.order()::leave);
         Answer.Answered response = result.response();
         if (response != null) {
@@ -187,8 +187,7 @@ final class Api implements AutoCloseable {
         return new Answer.NoResponse(result.problem(), result.copies() > 0);
     }
 
-    /// The server checks the client certificate with every request, and an open connection keeps
-    /// presenting the one that it began with.
+    /// Reloads the credentials and closes the idle connections. The server checks the client certificate with every request, and an open connection keeps presenting the old one.
     private void renewCredentials() {
         credentials.renew();
         client.connectionPool().evictAll();
@@ -199,7 +198,7 @@ final class Api implements AutoCloseable {
         return errorLog;
     }
 
-    /// True for a response that does not show whether the request was applied.
+    /// True for a temporary error: a retriable status code, or a `Retry-After` header. Such a response does not show whether the request was applied.
     boolean isBusy(Answer.Answered answered) {
         return settings.busyCodes().contains(answered.status()) || answered.pause() != null;
     }
@@ -397,7 +396,7 @@ final class Api implements AutoCloseable {
             body = Json.parseObject(text, VALUES_MAX);
         } catch (JsonException e) {
             if (response.isSuccessful()) {
-                // It would look like an object without keys, or a list without objects.
+                // A malformed success response must fail. It would otherwise look like an object without keys, or an empty list.
                 throw new IOException(Errors.text(e), e);
             }
             String start = text.length() > 200 ? text.substring(0, 200) + "…" : text;
@@ -406,7 +405,7 @@ final class Api implements AutoCloseable {
         return new Answer.Answered(status, body, retryAfter(response));
     }
 
-    /// Returns null if the response asks for no delay. The API server gives it in seconds.
+    /// Returns the `Retry-After` delay, which the API server gives in seconds, or null if there is none.
     static @Nullable Duration retryAfter(Response response) {
         String pause = response.header("Retry-After");
         return pause != null && pause.matches("\\d{1,6}")

@@ -48,7 +48,7 @@ record Credentials(
 
     private static final Duration TOKEN_FILE_AGE = Duration.ofMinutes(1);
 
-    /// A kubeconfig may run an executable to get a token.
+    /// How long a token from a kubeconfig is cached. Getting a new one may run an executable.
     private static final Duration TOKEN_AGE = Duration.ofMinutes(10);
 
     /// @param environment the environment variables of the process
@@ -89,6 +89,8 @@ record Credentials(
                 .using(tls.renewingContext(), tls.trustManager());
     }
 
+    /// Returns these credentials with another TLS context.
+    ///
     /// @param trust required by OkHttp, but only the context verifies certificates
     private Credentials using(SSLContext tls, X509TrustManager trust) {
         OkHttpClient renewing =
@@ -182,7 +184,7 @@ record Credentials(
         return new Credentials(client.getHttpClient(), server, headers(client), source, token);
     }
 
-    /// Basic authentication is handled by the API client, not by its HTTP client.
+    /// Returns the headers for basic authentication, which the API client adds itself and its HTTP client does not.
     private static Headers headers(ApiClient client) {
         Map<String, String> headers = new HashMap<>();
         try {

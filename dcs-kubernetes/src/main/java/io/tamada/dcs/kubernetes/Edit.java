@@ -47,6 +47,8 @@ sealed interface Edit {
             return withSubsets(metadata);
         }
 
+        /// Returns the body of a request that creates the object.
+        ///
         /// @param clusterLabels the labels of all objects of the cluster
         Map<String, @Nullable Object> creation(String name, Map<String, String> clusterLabels) {
             Map<String, @Nullable Object> metadata = new LinkedHashMap<>();
@@ -77,6 +79,8 @@ sealed interface Edit {
     /// The result of an edit.
     sealed interface Result {
 
+        /// The edit was applied.
+        ///
         /// @param after the object after the edit
         /// @param created whether the object was created
         record Done(KubeObject after, boolean created) implements Result {}

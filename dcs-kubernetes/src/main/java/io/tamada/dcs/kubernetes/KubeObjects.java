@@ -97,8 +97,7 @@ final class KubeObjects implements AutoCloseable {
         return cache;
     }
 
-    /// True while the watch delivers every change that responses show, such as this client's own
-    /// writes. A hung watch looks like an idle one otherwise. This method replaces it.
+    /// Whether the watch is open and has delivered every change seen in other responses, such as this client's own writes. Only this comparison distinguishes a hung watch from an idle one. If the watch is hung, this method restarts it.
     boolean isLive() {
         Deadline late = catchUpDeadline;
         if (late != null && late.hasPassed()) {
@@ -107,8 +106,7 @@ final class KubeObjects implements AutoCloseable {
         return live && late == null;
     }
 
-    /// Returns an object that the listener has already processed, because decisions depend on the
-    /// listener's state.
+    /// Returns a cached object after the listener has processed it, because edits depend on the listener's state.
     private synchronized @Nullable KubeObject heard(String name) {
         return cache.objects().get(name);
     }
@@ -152,6 +150,8 @@ final class KubeObjects implements AutoCloseable {
         return listed(api.ask(all(ApiRequest.Verb.LIST, Map.of()), by), before);
     }
 
+    /// Applies the response to a list request. Returns null on success, otherwise the problem.
+    ///
     /// @param before the version up to which all changes were known when the list was requested
     private @Nullable String listed(Answer answer, long before) {
         return switch (answer) {
@@ -295,7 +295,7 @@ final class KubeObjects implements AutoCloseable {
     /// @param problem null if the read succeeded
     record Looked(@Nullable KubeObject object, Edit.@Nullable Result problem) {}
 
-    /// Reads an object that this cluster is about to change. Another's object is a problem.
+    /// Reads an object that this cluster is about to change. An object without the cluster's labels is reported as a problem.
     private Looked look(String name, Deadline by) throws InterruptedException {
         Looked looked = read(name, by);
         KubeObject found = looked.object();
@@ -429,12 +429,14 @@ final class KubeObjects implements AutoCloseable {
     /// How a watch ended.
     private sealed interface End {
 
-        /// It can resume at its last version.
+        /// The watch ended normally, and can resume at its last version.
         record Later() implements End {}
 
         /// The server no longer has that version, so all objects must be listed again.
         record TooOld() implements End {}
 
+        /// The watch failed.
+        ///
         /// @param retryAfter the delay that the server asked for; null for none
         record Failed(@Nullable Duration retryAfter) implements End {
 
@@ -517,7 +519,7 @@ final class KubeObjects implements AutoCloseable {
         }
     }
 
-    /// An error in a watch that has begun is an event, which cannot have a `Retry-After` header.
+    /// Interprets an error event of an open watch. An event has no headers, so the retry delay is in its body.
     private static End endedBy(Map<?, ?> status) {
         if (Long.valueOf(410).equals(status.get("code"))) {
             return new End.TooOld();

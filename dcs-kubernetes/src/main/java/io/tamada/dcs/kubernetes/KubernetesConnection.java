@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 record KubernetesConnection(Api api, KubernetesSettings settings, Context context)
         implements DcsConnection {
 
-    /// Few enough pods for the limits of one response.
+    /// The page size of a list. It is small, so that a page of pods stays within the limits of one response.
     private static final String OBJECTS_PER_PAGE = "20";
 
     @Override

@@ -29,7 +29,7 @@ record KubernetesSettings(
         @Nullable String context,
         Set<Integer> busyCodes) {
 
-    /// 502 comes from a proxy that lost the API server during a request.
+    /// The status codes that are always retried. 502 comes from a proxy that lost the API server during a request.
     private static final Set<Integer> ALWAYS_BUSY = Set.of(429, 500, 502, 503, 504);
 
     /// Reads a section.

@@ -215,7 +215,9 @@ final class KubernetesStore implements DistributedConfigStore {
         };
     }
 
-    /// @param text null for none
+    /// Writes or deletes one of the cluster's keys.
+    ///
+    /// @param text null to delete the key
     private WriteResult put(
             DcsKey.Single key, @Nullable String text, Precondition when, Deadline by)
             throws InterruptedException {
@@ -257,8 +259,7 @@ final class KubernetesStore implements DistributedConfigStore {
                 });
     }
 
-    /// Creates a headless Service as a second [protection][Layout#protection] of an Endpoints
-    /// object. Patroni creates only that of the configuration, and operators delete no other.
+    /// Creates a headless Service as a second [protection][Layout#protection] of an Endpoints object. This is done only for the configuration object, because Patroni creates only that Service and Kubernetes operators delete no other.
     private void createService(String name, Deadline by) throws InterruptedException {
         Map<String, Object> service =
                 Map.of(
@@ -379,13 +380,13 @@ final class KubernetesStore implements DistributedConfigStore {
                                 DcsKey.member(MemberName.of(pod.name())),
                                 Precondition.whatever(),
                                 by);
-                // A Role for patronictl need not allow this. A status ends with its pod anyway.
+                // A refusal is ignored: a Role for patronictl need not allow this, and the status is deleted with its pod anyway.
                 if (gone instanceof WriteResult.Unknown) {
                     return gone;
                 }
             }
         }
-        // Other objects have the cluster's labels too, such as the ConfigMap with its settings.
+        // Delete by name, because other objects have the cluster's labels too, such as the ConfigMap with its settings.
         Set<String> state =
                 Stream.of(DcsKey.Single.values()).map(layout::object).collect(Collectors.toSet());
         Edit.Result failed = objects.delete(state, by);

@@ -23,15 +23,14 @@ record Layout(String prefix, boolean endpoints) {
     /// The pod annotation that holds a member's status.
     static final String MEMBER = "status";
 
-    /// When kube-controller-manager starts, it deletes the Endpoints that have neither a Service of
-    /// the same name nor this annotation.
+    /// The annotation that protects an Endpoints object. When kube-controller-manager starts, it deletes the Endpoints that have neither a Service of the same name nor this annotation.
     private static final String KEPT = "control-plane.alpha.kubernetes.io/leader";
 
     private static final List<String> SYNC = List.of("leader", "quorum", "sync_standby");
     private static final List<String> FAILOVER =
             List.of("leader", "member", "scheduled_at", "max_gap", "site");
 
-    /// The fields of the status that hold only for the `optime` that they were written with.
+    /// The status fields that are valid only together with the `optime` that they were written with.
     private static final List<String> DATED =
             List.of("acknowledged_lsn", "lossless_ends", "written_by");
 
@@ -48,7 +47,7 @@ record Layout(String prefix, boolean endpoints) {
                     "lossless_ends",
                     "written_by");
 
-    /// The object that holds an entry.
+    /// Returns the name of the object that holds a key.
     String object(DcsKey.Single key) {
         return switch (key) {
             case INITIALIZE, CONFIG, HISTORY, UPGRADE -> prefix + "-config";
@@ -58,8 +57,7 @@ record Layout(String prefix, boolean endpoints) {
         };
     }
 
-    /// Returns the annotations that keep Kubernetes from deleting a key's object. The leader object
-    /// gets none: it has the clients' Service, and they would stop its mirroring to EndpointSlices.
+    /// Returns the annotations that keep Kubernetes from deleting a key's object. The leader object gets none: the Service for clients already protects it, and the annotation would stop its mirroring to EndpointSlices.
     Map<String, String> protection(DcsKey.Single key) {
         return endpoints && !object(key).equals(prefix) ? Map.of(KEPT, "{}") : Map.of();
     }
@@ -85,8 +83,7 @@ record Layout(String prefix, boolean endpoints) {
         };
     }
 
-    /// Patroni and earlier releases leave an annotation that they do not know as it is. A dated
-    /// field therefore names its `optime`, and is void with any other.
+    /// Returns the suffix that ties a field to its `optime`. Patroni and earlier releases leave unknown annotations unchanged when they write the status, so a field whose suffix names another `optime` is ignored.
     private static String writtenAt(@Nullable String optime) {
         return "@" + optime;
     }

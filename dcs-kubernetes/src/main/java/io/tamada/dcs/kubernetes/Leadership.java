@@ -34,7 +34,7 @@ final class Leadership {
     private final TimeSource time;
     private volatile @Nullable Held held;
 
-    /// The member for which this process has acquired the lease, until it releases that.
+    /// The member for which this process acquired the lease; null after the release. Unlike the held lease, it stays set when the lease expires.
     private volatile @Nullable String claimant;
 
     /// The leader's client addresses; null while this member does not manage them.
@@ -63,7 +63,7 @@ final class Leadership {
         return now == null ? Map.of() : now.record().annotations();
     }
 
-    /// Whether the leader object no longer names the member that has acquired the lease here.
+    /// Whether this process acquired the lease, but the leader object no longer names its member.
     boolean isLost() {
         String self = claimant;
         KubeObject known = objects.cache().objects().get(object);

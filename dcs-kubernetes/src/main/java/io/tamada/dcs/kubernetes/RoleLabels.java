@@ -69,7 +69,7 @@ record RoleLabels(
         if (leads && isLeading(role)) {
             return MemberRole.PRIMARY.text();
         }
-        // A pod without a readiness probe gets connections for its label alone.
+        // A standby that must not get clients has no role label, because a Service routes by the label alone if the pod has no readiness probe.
         return member.isRunning() && !isLeading(role) && !member.isWithheld() ? role.text() : null;
     }
 

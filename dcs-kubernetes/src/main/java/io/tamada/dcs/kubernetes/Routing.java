@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the pod's labels as they should be. An idle member publishes its status only once, so they
-/// are also compared between writes.
+/// Keeps the pod's role labels correct. An idle member publishes its status only once, so the labels are also checked between writes.
 final class Routing {
 
     private static final AlarmCode CODE =
@@ -52,8 +51,7 @@ final class Routing {
         published = status;
     }
 
-    /// Corrects the labels. Those of a primary are left alone unless the lease has just been
-    /// granted: without the lease it may still serve in failsafe mode.
+    /// Corrects the pod's labels. The labels of a primary are changed only when the lease has just been granted, because a primary without the lease may still serve clients in failsafe mode.
     void label(boolean leads, Deadline by) throws InterruptedException {
         MemberStatus status = published;
         if (status == null

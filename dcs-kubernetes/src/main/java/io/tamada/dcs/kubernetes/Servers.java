@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.HostnameVerifier;
 import okhttp3.HttpUrl;
 
-/// The addresses of the API server: those behind the configured one, and then that one itself.
+/// The addresses of the API server. The servers behind the configured address are tried first, and then that address itself.
 final class Servers {
 
     private final HttpUrl given;
@@ -26,7 +26,7 @@ final class Servers {
         return !forbidden && !behind.contains(current());
     }
 
-    /// Keeps using the configured address.
+    /// Stops looking up the servers, and uses only the configured address.
     synchronized void giveUp() {
         forbidden = true;
         behind = List.of();

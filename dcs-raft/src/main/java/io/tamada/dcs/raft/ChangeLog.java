@@ -58,8 +58,7 @@ final class ChangeLog {
         }
     }
 
-    /// Waits for a change after a revision. One that is ahead of this log comes from an earlier
-    /// group.
+    /// Waits for a change after a revision. Returns at once if that revision is ahead of this log, which means that it comes from an earlier Raft group.
     ///
     /// @return null if this node is not the leader
     Reply.@Nullable Changes await(long since, int millis) throws InterruptedException {

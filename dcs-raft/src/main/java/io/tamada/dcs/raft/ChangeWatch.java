@@ -79,7 +79,7 @@ final class ChangeWatch implements AutoCloseable {
                 }
             }
         } catch (InterruptedException _) {
-            // Closed.
+            // The watch was closed.
         }
     }
 

@@ -34,7 +34,7 @@ final class DataCheck {
                     "the log ends at entry %d, but this node has stored entry %d"
                             .formatted(last, promises.index()));
         }
-        // Earlier releases kept no record, but a node learns its group's ID from the log.
+        // Earlier releases did not record the last index. A node learns its group's ID from the log, though, so a known ID proves that there was a log.
         if (log.last() == 0 && !directory.isJoining() && directory.groupId().isKnown()) {
             throw new IOException("the log is missing");
         }
@@ -73,7 +73,7 @@ final class DataCheck {
         return found.index();
     }
 
-    /// Describes a complete snapshot for the record.
+    /// Returns the index and checksum of a complete snapshot, to be recorded in [Promises].
     static Promises.Snapshot identify(Path snapshot) throws IOException {
         return new Promises.Snapshot(
                 SnapshotFile.index(snapshot),
@@ -93,8 +93,7 @@ final class DataCheck {
         return Promises.Vote.of(stored.getTerm(), candidate);
     }
 
-    /// Reads a file of the library: the name of a type and a message, each after its length. The
-    /// library's own reader allocates whatever a damaged length says.
+    /// Reads a protobuf file of the consensus library: a type name and a message, each preceded by its length. The library's own reader is not used, because it allocates as much memory as a damaged length specifies.
     private static byte[] message(Path file, String type) throws IOException {
         byte[] bytes = InputReader.storedBytes(file);
         byte[] name = type.getBytes(StandardCharsets.US_ASCII);

@@ -14,25 +14,24 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Decides whether a node without data joins a group or forms a new one.
+/// Decides whether a node without data joins an existing group or forms a new one.
 ///
-/// A partner that rejects the connection or does not respond may have the cluster. A new group
-/// beside it would get a second, empty database.
+/// A partner that rejects the connection or does not respond may hold the cluster's state. Forming a new group beside it would initialize a second, empty database.
 final class Founding {
     private static final System.Logger LOG = System.getLogger(Founding.class.getName());
     private static final int CENSUS_MILLIS = 1_000;
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /// Nodes that are started together need this long to meet.
+    /// The interval between reports of missing partners, and the delay before the first. Nodes that are started together find each other within this time.
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
 
-    /// An operator who starts the hosts of a new cluster one by one needs this long.
+    /// How long missing partners are only a note and not an alarm. It allows an operator to start the hosts of a new cluster one by one.
     private static final Duration FIRST_START = Duration.ofMinutes(10);
 
-    /// Who must confirm that they have no log.
+    /// Which nodes must confirm that they have no log before a new group is formed.
     enum Quorum {
         ALL,
-        /// For a member that has the cluster's data. The others must be down.
+        /// A majority is enough, provided that the other nodes are down. This is for a member that has the cluster's PostgreSQL data.
         MAJORITY
     }
 
@@ -81,7 +80,7 @@ final class Founding {
                     return Optional.empty();
                 }
                 if (report.hasPassed()) {
-                    // A partner that is up but rejects this node will not change by itself.
+                    // A partner that is up but rejects this node needs an operator at once, because waiting will not help.
                     report(
                             unknown,
                             firstStart.hasPassed()

@@ -27,17 +27,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the Raft leader and sends requests to it.
 ///
-/// A request that certainly was not processed is retried until the deadline, on the reported leader
-/// or the next node. A request that may have been processed is retried only if a duplicate is
-/// harmless.
+/// A request that certainly was not processed is retried until the deadline, on the reported leader or the next node. A request that may have been processed is retried only if a duplicate is harmless.
 ///
-/// While the leader is unreachable from here, a node that does reach it forwards the requests. It
-/// sends them to no other node than its leader, so there is at most one hop.
+/// While the leader is unreachable from here, a node that can reach it forwards the requests. That node forwards only to its leader, so there is at most one hop.
 final class GroupClient implements RaftRequestSender {
 
     private static final int PAUSE_MILLIS = 25;
 
-    /// A shorter timeout shows that the caller was in a hurry, not that the link is down.
+    /// The shortest timeout whose expiry marks a node as unreachable. A shorter one may expire only because the caller's deadline was near.
     private static final int CONCLUSIVE_MILLIS = 1_000;
 
     private final Caller caller;
@@ -90,7 +87,7 @@ final class GroupClient implements RaftRequestSender {
     @Override
     public Reply ask(RaftRequest ask, Deadline by) throws InterruptedException {
         String problem = "deadline expired before the request was sent";
-        // An immediate response would hide the interrupt.
+        // Check for an interrupt here, because a request that is answered without waiting would not notice it.
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -139,7 +136,7 @@ final class GroupClient implements RaftRequestSender {
         return new Reply.Failed("DCS unreachable: " + problem);
     }
 
-    /// Returns null if another node must be tried.
+    /// Returns the route to try after a redirect, or null if the redirect is of no use and another node must be tried.
     private @Nullable Route routeAfter(Route tried, Reply.NotLeader redirect) {
         Address leader = redirect.leader();
         if (leader == null || leader.equals(tried.to()) || !tried.isDirect()) {
@@ -247,8 +244,7 @@ final class GroupClient implements RaftRequestSender {
         }
     }
 
-    /// Ends the requests that wait for the previous leader, so that they need not time out. One
-    /// that cannot be repeated may still succeed, so it waits until there is another leader.
+    /// Fails the requests that are waiting for the previous leader, so that they need not time out. A request that cannot be repeated may still succeed, so it keeps waiting until a new leader is known.
     void leaderChanged() {
         Address leader = handler == null ? null : handler.leader();
         Address before = leader == null ? lastLeader.get() : lastLeader.getAndSet(leader);
@@ -301,8 +297,7 @@ final class GroupClient implements RaftRequestSender {
 
                     @Override
                     public void failed(boolean sent, boolean timedOut, String problem) {
-                        // A connection that was lost may be replaced at once, and a node that
-                        // forwards may be waiting for its leader.
+                        // Some failures do not prove that the node is unreachable: a lost connection may be replaced at once, and a forwarding node may be waiting for its leader. Probe the node in those cases.
                         if (timedOut ? route.isDirect() && millis >= CONCLUSIVE_MILLIS : !sent) {
                             links.record(to, false);
                         } else {

@@ -18,7 +18,7 @@ import java.util.Optional;
 /// until a leader makes contact.
 final class GroupIdentity {
 
-    /// Outside every cluster's prefix, because those start with a slash.
+    /// The key that holds the ID. It is outside every cluster's prefix, because those start with a slash.
     static final String KEY = "raft-group-id";
 
     private static final System.Logger LOG = System.getLogger(GroupIdentity.class.getName());
@@ -44,8 +44,7 @@ final class GroupIdentity {
         this.time = time;
     }
 
-    /// Presents the ID from the node's data. A snapshot taken by an older version can contain one
-    /// even if the directory has no copy.
+    /// Presents the ID from the node's data in handshakes. A snapshot taken by an older version can contain the ID even if the directory has no copy.
     void restore() {
         network.belongTo(applied().orElseGet(directory::groupId));
     }
@@ -66,7 +65,7 @@ final class GroupIdentity {
         }
     }
 
-    /// A refusal means that another node was first.
+    /// Proposes a random ID. A refusal means that another node has already created one.
     private void create() throws InterruptedException {
         Command put =
                 new Command.Put(

@@ -21,8 +21,7 @@ final class LibraryLogging {
         if (LIBRARY.getLevel() == null) {
             LIBRARY.setLevel(Level.OFF);
         }
-        // The warning concerns untrusted input. Only messages from authenticated members are parsed
-        // here.
+        // Suppress protobuf's warning about old generated code. It concerns untrusted input, and only messages from authenticated members are parsed here.
         if (System.getProperty(OLD_CODE_WARNING) == null) {
             System.setProperty(OLD_CODE_WARNING, "true");
         }

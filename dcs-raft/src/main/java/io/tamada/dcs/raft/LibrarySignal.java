@@ -15,8 +15,7 @@ final class LibrarySignal {
 
     private LibrarySignal() {}
 
-    /// Initializes the library, and restores the handler from before. Uses reflection, because the
-    /// compiler warns about `sun.misc.Signal`.
+    /// Initializes the library's node class, and then restores the previous signal handler. Uses reflection, because the compiler warns about `sun.misc.Signal`.
     static synchronized void keepHandler() {
         if (loaded) {
             return;
@@ -34,7 +33,7 @@ final class LibrarySignal {
                 handle.invoke(null, usr2, before);
             }
         } catch (ReflectiveOperationException _) {
-            // Then the library cannot install a handler either.
+            // Without `sun.misc.Signal`, the library cannot install a handler either.
         }
     }
 }

@@ -133,7 +133,7 @@ final class Membership implements AutoCloseable {
         }
     }
 
-    /// A node that was removed while it was cut off only notices that no leader contacts it.
+    /// Rejoins the group if this node has been removed from it. A node that was removed while it was disconnected is not notified, so it checks the list of voters whenever it knows no leader.
     private void stayMember() throws InterruptedException {
         while (true) {
             Thread.sleep(CHECK_INTERVAL);

@@ -19,11 +19,10 @@ final class NodeOptionsFactory {
     private static final int SEGMENT_BYTES = 1 << 20;
     private static final int QUEUE = 1024;
 
-    /// A message takes entries until it has this many bytes, so it can exceed that by one entry.
+    /// The size at which the leader stops adding entries to a message. A message can exceed it by one entry.
     private static final int MESSAGE_BYTES = 128 << 10;
 
-    /// The leader keeps each message in its heap, twice, until the voter has answered. With the
-    /// size above, this limits what a voter that is far behind can cost.
+    /// The maximum number of unanswered messages to one voter. The leader keeps two copies of each on its heap, so this and the message size limit the memory used for a voter that is far behind.
     private static final int MESSAGES_IN_FLIGHT = 3;
 
     /// How often the library checks for reads that it failed to complete. It takes this interval

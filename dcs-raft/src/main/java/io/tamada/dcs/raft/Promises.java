@@ -11,12 +11,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/// The record of what a node has stored, against which its files are checked at the next start. A
-/// log that was deleted or cut short looks like one that never had those entries.
+/// Records the last log index, the vote and the snapshot that a node has stored, so that lost data is detected at the next start. Without this record, a log that was deleted or truncated looks like one that never had those entries.
 ///
-/// The record may understate, but never overstates. It grows after the data is on disk, without a
-/// flush of its own, and shrinks durably before the data does. A record that is missing or damaged,
-/// as in the directory of an earlier release, states nothing. Thread-safe.
+/// The record may lag behind the data, but is never ahead of it. It is advanced after the data is on disk, without an fsync of its own, and is lowered and synced before data is removed. A missing or damaged record, as in the directory of an earlier release, is treated as empty. This class is thread-safe.
 final class Promises implements SegmentLog.End {
     private static final int BODY = 8 + 8 + 4 + 8 + 4 + 1;
 
@@ -26,7 +23,9 @@ final class Promises implements SegmentLog.End {
     private Snapshot snapshot = Snapshot.NONE;
     private boolean joining;
 
-    /// @param candidate a hash of the name; zero if the node has not voted in this term
+    /// A Raft term and the vote cast in it.
+    ///
+    /// @param candidate a hash of the candidate's name; zero if the node has not voted in this term
     record Vote(long term, int candidate) {
         static final Vote NONE = new Vote(0, 0);
 
@@ -42,7 +41,9 @@ final class Promises implements SegmentLog.End {
         }
     }
 
-    /// @param checksum of the library's description of the snapshot, which has none of its own
+    /// The identity of a stored snapshot.
+    ///
+    /// @param checksum the checksum of the library's snapshot metadata file, which contains none itself
     record Snapshot(long index, int checksum) {
         static final Snapshot NONE = new Snapshot(0, 0);
     }
@@ -60,11 +61,11 @@ final class Promises implements SegmentLog.End {
                 joining = in.get() == 1;
             }
         } catch (IOException _) {
-            // It states nothing.
+            // An unreadable record is treated as empty.
         }
     }
 
-    /// The last entry that the node has stored.
+    /// Returns the index of the last entry that the node has stored.
     synchronized long index() {
         return index;
     }
@@ -77,7 +78,7 @@ final class Promises implements SegmentLog.End {
         return snapshot;
     }
 
-    /// Whether the node has made promises that it no longer knows.
+    /// Whether the node may have lost entries or votes that it acknowledged, and has not caught up yet.
     synchronized boolean isJoining() {
         return joining;
     }
@@ -103,7 +104,7 @@ final class Promises implements SegmentLog.End {
         grow();
     }
 
-    /// Forgets all data.
+    /// Resets the record to that of a node without data.
     synchronized void reset(boolean joins) throws IOException {
         index = 0;
         vote = Vote.NONE;
@@ -121,11 +122,11 @@ final class Promises implements SegmentLog.End {
         try {
             write(false);
         } catch (IOException _) {
-            // The previous record understates.
+            // The previous record stays. It lags behind the data, which is safe.
         }
     }
 
-    /// Writes in place, which needs no free space and stays within one sector.
+    /// Overwrites the file in place. This needs no free disk space, and the write stays within one sector.
     private void write(boolean durably) throws IOException {
         ByteBuffer out = ByteBuffer.allocate(BODY + Integer.BYTES);
         out.putLong(index).putLong(vote.term()).putInt(vote.candidate());

@@ -56,7 +56,7 @@ final class RaftDirectory implements AutoCloseable {
             try {
                 opened.checkFormat();
                 if (opened.isFresh()) {
-                    // The ID belongs to the data, which has been removed.
+                    // The group ID belongs to the data, which has been removed.
                     Files.deleteIfExists(opened.groupIdFile());
                     Files.deleteIfExists(opened.superseded());
                     opened.promises.reset(false);
@@ -77,8 +77,7 @@ final class RaftDirectory implements AutoCloseable {
         }
     }
 
-    /// The library creates its files with the umask, so the directory is their only protection. One
-    /// that was copied or restored may have a wider mode.
+    /// Restricts the directory to its owner. The library creates its files with the umask, so the directory's mode is their only protection, and a copied or restored directory may have a wider one.
     private static void closeToOthers(Path directory) {
         try {
             var permissions = Files.getPosixFilePermissions(directory);
@@ -86,7 +85,7 @@ final class RaftDirectory implements AutoCloseable {
                 Files.setPosixFilePermissions(directory, permissions);
             }
         } catch (IOException _) {
-            // It belongs to another user, or its file system has no permissions.
+            // The directory belongs to another user, or its file system does not support permissions.
         }
     }
 
@@ -129,7 +128,7 @@ final class RaftDirectory implements AutoCloseable {
                             + "); run that version or set raft.data_dir to another directory");
         }
 
-        // The directory is new, or has lost this file.
+        // The directory is new, or its format file was lost.
         try (Stream<Path> files = Files.list(directory)) {
             Path foreign =
                     files.filter(path -> !OWN_FILE.matcher(path.getFileName().toString()).matches())
@@ -159,7 +158,7 @@ final class RaftDirectory implements AutoCloseable {
                 promises.stored(DataCheck.identify(newest));
             }
         } catch (IOException _) {
-            // A newer snapshot is replacing it.
+            // A newer snapshot is replacing this one, and will be recorded instead.
         }
     }
 
@@ -184,7 +183,7 @@ final class RaftDirectory implements AutoCloseable {
         return Stream.of(meta(), log(), snapshot());
     }
 
-    /// Describes the damage in the existing data. Returns null if all of it is there.
+    /// Describes the damage to the node's data, or returns null if the data is complete.
     @Nullable String damage() {
         if (Files.exists(givenUp())) {
             return "an earlier attempt to move it aside was interrupted";
@@ -282,13 +281,12 @@ final class RaftDirectory implements AutoCloseable {
         return directory.resolve("joining");
     }
 
-    /// The group that the data belongs to. A copy that is missing or torn reads as [GroupId#NONE],
-    /// and is written again from the log.
+    /// Returns the ID of the group that the data belongs to. If the file is missing or torn, the result is [GroupId#NONE], and the file is later written again from the log.
     GroupId groupId() {
         return isSuperseded() ? GroupId.NONE : idIn(groupIdFile());
     }
 
-    /// Reads a file of one short line. Of a damaged one, the beginning is enough.
+    /// Reads the start of a file that holds one short line. A damaged file may be large, so the rest is not read.
     private static String head(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return new String(in.readNBytes(HEAD_BYTES), StandardCharsets.US_ASCII);

@@ -138,7 +138,7 @@ final class RaftMachine extends StateMachineAdapter {
         return changes;
     }
 
-    /// The last entry with a command that was applied, or the snapshot that was loaded.
+    /// Returns the index of the last applied command, or of the loaded snapshot.
     long appliedIndex() {
         return appliedIndex;
     }
@@ -199,8 +199,7 @@ final class RaftMachine extends StateMachineAdapter {
         listener.broken(String.valueOf(error.getStatus()));
     }
 
-    /// Serializes without a lock, because only this thread changes the machine. Writes on another
-    /// thread, so that commands do not wait for the disk.
+    /// Saves a snapshot. The state is serialized without a lock, because only this thread changes it. The file is written on another thread, so that commands do not wait for the disk.
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
         byte[] state = CommandCodec.written(machine::save);

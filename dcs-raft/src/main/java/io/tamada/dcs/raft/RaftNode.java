@@ -54,15 +54,14 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     /// The number of entries between two snapshots. It limits the time that a start takes.
     private static final int SNAPSHOT_EVERY = 4096;
 
-    /// While the log is larger, every change is followed by a snapshot. It takes two to shorten the
-    /// log, because the library discards only the entries before the previous one.
+    /// The log size above which every change triggers a snapshot. Two snapshots are needed to shorten the log, because the library discards only the entries before the previous one.
     private static final long LOG_BYTES_MAX = 4 << 20;
 
     private static final AlarmCode NOT_VOTING =
             AlarmCode.warning("dcs_voter_without_data", "Voter has no data")
                     .after(Duration.ofMinutes(1));
 
-    /// Longer than a node needs to join an intact group.
+    /// How long a node may wait for its group's data before that is reported. Joining a healthy group takes less.
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
 
     private static final Duration FIRST_CHECK = Duration.ofSeconds(5);
@@ -200,7 +199,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     }
 
     private void begin() {
-        // A started node can stand for election immediately.
+        // Restore the group ID first, because a started node can stand for election immediately.
         identity.restore();
         if (damage != null) {
             handler.hasDamagedLog();
@@ -215,6 +214,8 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         repeat(links::check);
     }
 
+    /// Runs a check repeatedly on its own thread.
+    ///
     /// @param check returns the pause before its next run
     private void repeat(Callable<Duration> check) {
         var _ =
@@ -236,7 +237,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                 });
     }
 
-    /// Starts a transfer. If it fails, this node remains the leader.
+    /// Starts to transfer the Raft leadership. If the transfer fails, this node remains the leader.
     void transferLeadership(Address successor) {
         Node here = node;
         if (here != null) {
@@ -258,8 +259,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                         + "this node will copy the data from the other nodes once they have a majority without it");
     }
 
-    /// Returns the alarm of a node that has waited for its group's data for some time, or else
-    /// those of its connections.
+    /// Returns an alarm if this node has been waiting too long for its group's data. Otherwise returns the problems of its membership and connections.
     List<Finding> problems() {
         if (votes() || (damage == null && !directory.isJoining()) || !catchUp.hasPassed()) {
             return Stream.concat(membership.problems().stream(), links.problems().stream())

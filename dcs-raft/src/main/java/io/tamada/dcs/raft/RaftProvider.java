@@ -91,8 +91,9 @@ public final class RaftProvider implements DcsProvider {
         return open(context, Founding.Quorum.MAJORITY, true);
     }
 
-    /// @param bringsData whether the member has or restores the cluster's data. A program may also
-    ///   open a node only to serve the others, and never write a key
+    /// Opens the DCS as a Raft node or as a client.
+    ///
+    /// @param bringsData whether the member has or is restoring the cluster's PostgreSQL data. It is false for a program that opens a node only to vote, and never writes a key
     private static DistributedConfigStore open(
             Context context, Founding.Quorum quorum, boolean bringsData) {
         KeyPaths paths = KeyPaths.of(context.namespace(), context.scope(), context.group());
@@ -138,7 +139,7 @@ public final class RaftProvider implements DcsProvider {
         return new RaftConnection(remote.client(), remote.release(), context);
     }
 
-    /// A client of voters that run in other processes, and the way to close it.
+    /// A client of voters that run in other processes, and the action that closes it.
     private record Remote(GroupClient client, Runnable release) {}
 
     private static Remote remote(RaftSettings settings, Network network) {

@@ -52,7 +52,7 @@ sealed interface RaftRequest {
         }
     }
 
-    /// Asks a node for a member that brings data.
+    /// Asks a node which member runs it, if that member has or is restoring the cluster's PostgreSQL data.
     record Host() implements RaftRequest {
         @Override
         public boolean repeatable() {
@@ -84,8 +84,7 @@ sealed interface RaftRequest {
 
     int VERSION = 1;
 
-    /// Precedes the type of a request that is to be forwarded. Only a node that has offered that
-    /// knows it.
+    /// The byte that precedes the type of a request that is to be forwarded. It is sent only to a node that has offered to forward, because older versions do not understand it.
     int FORWARD = 8;
 
     static byte[] bytes(RaftRequest ask, int millis) {

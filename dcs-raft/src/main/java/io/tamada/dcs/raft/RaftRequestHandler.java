@@ -108,7 +108,7 @@ final class RaftRequestHandler {
             return new Reply.Failed(wrong);
         }
         RaftMachine.Proposal proposal = new RaftMachine.Proposal();
-        // The term prevents use of the stamp after leadership was lost and regained; see LogClock.
+        // Passing the term makes the library reject the entry if leadership was lost and regained since it was stamped; see LogClock.
         here.apply(
                 new Task(
                         CommandCodec.stamped(leadership.stamp(), command),

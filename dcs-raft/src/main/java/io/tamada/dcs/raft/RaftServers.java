@@ -19,9 +19,7 @@ import java.util.TreeMap;
 /// Lists and removes the voters of the group, through its leader.
 record RaftServers(RaftRequestSender client, KeyPaths paths) implements StoreServers {
 
-    /// Followed by a voter's address, the key whose value is the path of its member's key. It
-    /// outlasts that key, so that a member that is lost can be removed together with its voter. It
-    /// is outside every cluster's prefix, because those start with a slash.
+    /// The prefix of the keys that record which member runs each voter. The voter's address follows the prefix, and the value is the path of the member key. Such a key outlives the member key, so that a lost member can be removed together with its voter. It is outside every cluster's prefix, because those start with a slash.
     static final String OWNER = "raft-owner/";
 
     @Override

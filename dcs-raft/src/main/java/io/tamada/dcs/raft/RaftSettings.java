@@ -148,11 +148,12 @@ record RaftSettings(
         partners = List.copyOf(partners);
     }
 
+    /// The Raft timeouts and intervals.
+    ///
     /// @param election the election timeout, to which a random part of `spread` is added
     /// @param heartbeat the interval between leader heartbeats
     /// @param connection the request timeout
-    /// @param given whether any timing setting is configured; otherwise these are the fastest
-    ///   values, and [HeartbeatTiming] scales them up
+    /// @param given whether any timing setting is configured; otherwise these are the fastest values, and [HeartbeatTiming] scales them up
     record Timing(
             Duration election,
             Duration spread,
@@ -160,8 +161,7 @@ record RaftSettings(
             Duration connection,
             boolean given) {
 
-        /// The library takes the interval as this whole number. It must not be rounded down to two,
-        /// because a lost connection costs one heartbeat, and the next would be too late.
+        /// Returns the number of heartbeats per election timeout, which is how the library takes the interval. It must not be rounded down to two: a lost connection costs one heartbeat, and the next would arrive too late.
         int heartbeatsPerElection() {
             return Math.max(1, Math.round((float) election.toMillis() / heartbeat.toMillis()));
         }
@@ -239,7 +239,7 @@ record RaftSettings(
         }
     }
 
-    /// Reads the certificates.
+    /// Returns the passwords and TLS settings for connections. This reads the certificate files.
     Protection protection() {
         SSLContext context = tls == null ? null : tls.renewingContext();
         List<GroupSecret> secrets =

@@ -52,11 +52,11 @@ final class RaftStore implements KeyValueStore {
     private volatile @Nullable Finding outage;
     private volatile boolean closed;
 
-    /// The voter of this process, until the DCS has recorded which member runs it.
+    /// The address of this process's voter until the DCS has recorded which member runs it; null afterwards, and for a client.
     private volatile @Nullable Address unclaimed;
 
     /// @param group closed together with this object
-    /// @param voter the one that runs in this process; null for none
+    /// @param voter the address of the voter that runs in this process; null for none
     RaftStore(
             RaftRequestSender client,
             KeyPaths paths,
@@ -147,7 +147,7 @@ final class RaftStore implements KeyValueStore {
         return result;
     }
 
-    /// After a failure, the next write of the member key tries again.
+    /// Records in the DCS that this member runs the local voter. After a failure, the next write of the member key tries again.
     private void claimVoter(String memberKey, Deadline by) throws InterruptedException {
         Address voter = unclaimed;
         if (voter != null) {
@@ -164,7 +164,7 @@ final class RaftStore implements KeyValueStore {
     public WriteResult remove(String key, Precondition when, Deadline by)
             throws InterruptedException {
         Condition condition = condition(when);
-        // Only a missing key satisfies a revision that this DCS cannot have issued.
+        // If this DCS cannot have issued the revision, the deletion succeeds only if the key is already missing.
         return written(
                 new Command.Remove(
                         paths.absolute(key), condition == null ? new Condition.At(-1) : condition),
@@ -231,14 +231,12 @@ final class RaftStore implements KeyValueStore {
         };
     }
 
-    /// Returns the key that shows a session to be this client's, and ends with it. A new group
-    /// counts sessions from one again, so the ID of a client that has kept running may be that of
-    /// another member. The key is outside every cluster's prefix, because those start with a slash.
+    /// Returns the key that proves that a session belongs to this client. The key is deleted when the session ends. A new Raft group numbers its sessions from one again, so a client that has kept running may hold an ID that now belongs to another member. The key is outside every cluster's prefix, because those start with a slash.
     private String mark(Session session) {
         return "raft-session/" + session.id() + "/" + identity;
     }
 
-    /// Returns the given result only if the session is this client's.
+    /// Returns the given result if the session belongs to this client. Otherwise reports the session as lost, or as unknown if the check fails.
     private SessionResult verified(SessionResult result, Session session, Deadline by)
             throws InterruptedException {
         Reply reply = ask(new RaftRequest.Range(mark(session)), by);

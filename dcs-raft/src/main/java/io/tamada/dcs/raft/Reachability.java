@@ -20,7 +20,7 @@ final class Reachability {
         this.timeoutMillis = timeoutMillis;
     }
 
-    /// Also starts a probe if the result is true.
+    /// Whether a node is marked as unreachable. If so, this also starts a probe.
     boolean isUnreachable(Address node) {
         boolean silent = unreachable.contains(node);
         if (silent) {
@@ -29,7 +29,7 @@ final class Reachability {
         return silent;
     }
 
-    /// Also probes them.
+    /// Returns the unreachable nodes, and starts a probe of each.
     List<Address> unreachable() {
         return unreachable.stream().filter(this::isUnreachable).toList();
     }

@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
 
-/// The library's file with the term and the vote, which also records them in the [Promises].
+/// Stores the term and the vote in the library's file, and also records them in [Promises].
 final class RecordedVotes extends LocalRaftMetaStorage {
     private final Promises promises;
 

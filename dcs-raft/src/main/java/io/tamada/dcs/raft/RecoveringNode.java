@@ -72,8 +72,9 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
                 () -> PlatformThreads.start("raft-revival", () -> revive(opened)));
     }
 
-    /// @param openedNanos when the failed node was opened; a node that keeps failing is reopened
-    ///   with increasing delays
+    /// Reopens a failed node. A node that keeps failing is reopened with increasing delays.
+    ///
+    /// @param openedNanos when the failed node was opened
     private void revive(long openedNanos) {
         boolean lasted = time.nanos() - openedNanos > PAUSE_MAX.toNanos();
         Duration next = lasted ? PAUSE : pause;
@@ -87,6 +88,8 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
         }
     }
 
+    /// Replaces the failed node with a new one.
+    ///
     /// @return false if the node cannot be reopened yet, for example for lack of disk space
     private synchronized boolean isReplaced() {
         if (closed) {

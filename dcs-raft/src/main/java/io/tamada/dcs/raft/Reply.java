@@ -49,8 +49,9 @@ sealed interface Reply {
         }
     }
 
-    /// @param memberKey the absolute path of the key of the member that the node runs, if that has
-    ///   or restores the cluster's data; otherwise empty
+    /// Names the member that runs a node.
+    ///
+    /// @param memberKey the absolute path of the member's key if it has or is restoring the cluster's PostgreSQL data; otherwise empty
     record Host(String memberKey) implements Reply {}
 
     /// The voters according to the responding leader.

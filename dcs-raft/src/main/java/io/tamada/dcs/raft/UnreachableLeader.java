@@ -7,11 +7,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a leader hand over if the other voters cannot connect to it.
+/// Transfers the Raft leadership if the other voters cannot connect to the leader.
 ///
-/// Its heartbeats use the connections that it has opened, so behind a firewall it stays the leader,
-/// and nobody else is served. It hands over only to a voter that reaches a majority, because a
-/// failed transfer would interrupt its own member too.
+/// The leader sends heartbeats over connections that it opened itself. Behind a firewall that blocks incoming connections, it would stay the leader but serve no other member. It hands over only to a voter that can reach a majority, because a failed transfer would interrupt its own member too.
 final class UnreachableLeader {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
@@ -20,13 +18,15 @@ final class UnreachableLeader {
 
     private final RaftNode node;
 
-    /// A voter probes again when it is asked, so only a repeated report is current.
+    /// Whether the previous check found this node unreachable. Asking a voter makes it probe again, so only its second report is current.
     private boolean suspected;
 
     UnreachableLeader(RaftNode node) {
         this.node = node;
     }
 
+    /// Checks once, and transfers the leadership if two consecutive checks agree.
+    ///
     /// @return the pause before the next check
     Duration check() throws InterruptedException {
         Address successor = node.self().equals(node.handler().leader()) ? successor() : null;
@@ -42,7 +42,7 @@ final class UnreachableLeader {
         return INTERVAL;
     }
 
-    /// Returns null if a voter reaches this node, and so can forward the requests of the others.
+    /// Returns a voter that can reach a majority. Returns null if there is none, or if some voter can reach this node and can therefore forward the requests of the others.
     private @Nullable Address successor() throws InterruptedException {
         List<Address> voters = node.voters().orElse(List.of());
         Map<Address, List<Address>> unreachableFrom = new LinkedHashMap<>();

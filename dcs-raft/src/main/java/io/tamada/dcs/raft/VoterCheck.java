@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Finds what would keep a standalone voter from its partners. A member has the agent's checks.
+/// Finds configuration mistakes that would keep a standalone voter from connecting with its partners. For a member, the agent runs such checks.
 final class VoterCheck {
 
     private VoterCheck() {}
 
-    /// @param settings those of a voter, with `self_addr`
+    /// @param settings the settings of a voter, which include `self_addr`
     static List<String> warnings(RaftSettings settings) {
         PemTls tls = settings.tls();
         Path certificate = tls == null ? null : tls.certificate();

@@ -14,8 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Tries a new connection to every other voter. Followers otherwise first connect to each other
-/// when their leader is lost.
+/// Periodically tests a new connection to every other voter. Without this, followers would first connect to each other when their leader is lost, and a blocked connection would show only then.
 final class VoterLinks {
     private static final Duration INTERVAL = Duration.ofSeconds(30);
     private static final Duration RETRY = Duration.ofSeconds(5);
@@ -37,8 +36,7 @@ final class VoterLinks {
         return problems;
     }
 
-    /// Reports a voter that has failed twice while the leader hears it. The verdict knows of one
-    /// that is down.
+    /// Reports a voter if two consecutive connections to it have failed although the leader is in contact with it. A voter that is down is not reported here, because the cluster's health verdict covers that.
     ///
     /// @return the pause before the next check
     Duration check() throws InterruptedException {
@@ -53,7 +51,7 @@ final class VoterLinks {
         Optional<List<String>> heard = failed.isEmpty() ? Optional.of(List.of()) : heard();
         failed.keySet().retainAll(heard.orElse(List.of()));
         if (failed.isEmpty() && heard.isPresent()) {
-            // Any earlier, a password that the others do not have yet would cut this node off.
+            // Close connections with outdated credentials only now that new connections work. Earlier, a password that the other nodes do not have yet would disconnect this node.
             network.closeOutdated();
         }
         problems =

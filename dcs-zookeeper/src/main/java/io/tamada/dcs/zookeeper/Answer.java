@@ -19,7 +19,7 @@ record Answer(Code code, @Nullable List<OpResult> results, boolean sent, String 
 
     static final String NO_SERVER = "no ZooKeeper server is reachable";
 
-    /// Errors that take precedence over a missing node.
+    /// The permission errors. They are reported in preference to a missing node.
     private static final Set<Code> IN_ITSELF =
             EnumSet.of(Code.NOAUTH, Code.SESSIONCLOSEDREQUIRESASLAUTH);
 
@@ -27,9 +27,7 @@ record Answer(Code code, @Nullable List<OpResult> results, boolean sent, String 
         this(code, results, sent, sent ? "the connection was lost" : NO_SERVER);
     }
 
-    /// The library also reports an expired session if the connection was closed locally during the
-    /// request. That code is therefore treated as a lost connection; the next connection attempt
-    /// shows the session's real state.
+    /// Converts a result code of the library. The library also reports an expired session if the connection was closed locally during the request, so that code is treated as a lost connection. The next connection attempt shows the session's real state.
     static Answer of(int code, @Nullable List<OpResult> results) {
         return switch (Code.get(code)) {
             case null -> new Answer(Code.SYSTEMERROR, results, true);
@@ -58,7 +56,7 @@ record Answer(Code code, @Nullable List<OpResult> results, boolean sent, String 
         return new Answer(Code.AUTHFAILED, null, false);
     }
 
-    /// Converts this result for a connection whose session owns no keys.
+    /// Treats a moved session as a lost connection. This is for a connection whose session owns no keys.
     Answer withoutSession() {
         return code == Code.SESSIONMOVED ? new Answer(Code.CONNECTIONLOSS, null, sent) : this;
     }

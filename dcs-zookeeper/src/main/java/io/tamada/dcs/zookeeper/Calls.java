@@ -55,7 +55,9 @@ final class Calls {
         return first.code() == Code.OK ? awaited(answer, by) : first;
     }
 
-    /// @param read receives the ACL if there is one
+    /// Reads the ACL of a node.
+    ///
+    /// @param read receives the ACL if the read succeeds
     static Answer acl(ZooKeeper connection, String path, Consumer<AclAnswer> read, Deadline by)
             throws InterruptedException {
         if (!connection.getState().isConnected()) {

@@ -25,7 +25,7 @@ final class ChangeHints {
         this.paths = paths;
     }
 
-    /// The first subscriber starts the cache.
+    /// Adds a subscriber. The first one starts the cache.
     synchronized Subscription add(WakeUps wakeUps) {
         Subscription own = subscribers.add(wakeUps);
         if (cache == null) {
@@ -34,8 +34,7 @@ final class ChangeHints {
         return own;
     }
 
-    /// Replaces the cache, for a new connection. A cache whose base node is missing would not watch
-    /// for its creation in a new session.
+    /// Replaces the cache after a new connection. If the base node is missing, the old cache would not watch for its creation in a new session.
     synchronized void restart() {
         if (cache != null) {
             cache.close();
@@ -56,7 +55,7 @@ final class ChangeHints {
         cache = next;
     }
 
-    /// The connection was lost, or the watches have just been set: changes may have been missed.
+    /// Notifies the subscribers that changes may have been missed, because the connection was lost or the watches have just been set.
     void connectionChanged() {
         subscribers.tell(WakeUps.Hint.CONNECTION);
     }

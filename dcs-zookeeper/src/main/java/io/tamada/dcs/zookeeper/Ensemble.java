@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The current servers. Each address of a name is one.
+/// Resolves the configured ZooKeeper servers. Each IP address of a host name is treated as a separate server.
 final class Ensemble {
     private final TimeSource time = new SystemTime.Brief();
     private final HostAddresses addresses = new HostAddresses(time);
@@ -21,9 +21,9 @@ final class Ensemble {
         this.names = names;
     }
 
-    /// Waits for lookups only while no address is known. An interrupt ends the wait.
+    /// Returns the server addresses. Waits for DNS lookups only while no address is known; an interrupt ends the wait.
     ///
-    /// @return the names themselves if none of them is resolved
+    /// @return the unresolved names if none of them can be resolved
     List<InetSocketAddress> servers(Duration atMost) {
         List<InetSocketAddress> all = names.get();
         try {

@@ -87,7 +87,7 @@ public final class ExhibitorProvider implements DcsProvider {
                 context);
     }
 
-    /// The connection is replaced when the server list changes, to leave removed servers.
+    /// Opens a connection that is replaced whenever the server list changes, so that it leaves servers that were removed.
     private static SharedConnection connection(
             ZooKeeperSettings settings, ConfigDocument section, Duration timeout) {
         Exhibitor exhibitor = new Exhibitor(ExhibitorSettings.of(section));

@@ -51,12 +51,12 @@ record Layout(KeyPaths paths, Acls acls, boolean mayBeInUse) {
         return Op.setData(base, EMPTY, version);
     }
 
-    /// Creates a node. The last operation returns its state.
+    /// Returns the operations that create a node. The result of the last one contains the node's `Stat`.
     ///
     /// @param shared the ACL of the cluster's nodes
     List<Op> created(String key, String value, CreateMode mode, List<ACL> shared) {
         byte[] bytes = bytes(value);
-        // Nobody else writes a member's node, whose ACL therefore shows the member's login.
+        // Only the member itself writes its node, so the node can have the member's own ACL. Other members learn its login from that ACL.
         List<ACL> acl =
                 key.startsWith(KeyPaths.MEMBERS) && Acls.isOpen(shared) ? acls.own() : shared;
         return List.of(
@@ -64,7 +64,7 @@ record Layout(KeyPaths paths, Acls acls, boolean mayBeInUse) {
                 Op.setData(path(key), bytes, 0));
     }
 
-    /// The nodes above a key, outermost first.
+    /// Returns the operations that create the parent nodes of a key, outermost first.
     ///
     /// @param shared the ACL of the cluster's nodes
     List<Op> parents(String key, List<ACL> shared) {
@@ -78,7 +78,7 @@ record Layout(KeyPaths paths, Acls acls, boolean mayBeInUse) {
                 .toList();
     }
 
-    /// The nodes between the base node and a key, and the key's own.
+    /// Returns the path of a key and those of its parents below the base node.
     List<String> below(String key) {
         return Stream.concat(above(path(key)).stream(), Stream.of(path(key)))
                 .filter(path -> path.startsWith(paths.prefix()))

@@ -13,14 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A ZooKeeper session that owns keys.
 ///
-/// The library keeps a session alive while it is connected, but that is not a safe renewal: a
-/// follower forwards client heartbeats to the ensemble leader late or never. A renewal therefore
-/// reconnects, which makes the leader itself reset the session timer. It then commits a transaction
-/// over that connection, which proves that the leader still has a majority. A session that is not
-/// renewed within its TTL is ended.
+/// The library keeps a session alive while it is connected, but that is not a safe renewal: a follower forwards client heartbeats to the ensemble leader late or never. A renewal therefore reconnects, which makes the leader itself reset the session timer. It then commits a transaction over that connection, which proves that the leader still has a majority. A session that is not renewed within its TTL is ended.
 ///
-/// An idle connection is therefore useless, and is closed before the library sends a heartbeat over
-/// it.
+/// Because heartbeats do not count as renewals, an idle connection is closed before the library sends one over it.
 final class LeaseSession {
 
     /// The result of a renewal or a write.
@@ -45,7 +40,7 @@ final class LeaseSession {
     private volatile long renewedAt;
     private volatile boolean gone;
 
-    /// @param openedAt the clock just before it was opened
+    /// @param openedAt the monotonic time just before the session was opened
     LeaseSession(
             Dialer dialer,
             TimeSource time,
@@ -92,7 +87,7 @@ final class LeaseSession {
 
     /// Resets the session timer, no earlier than the start of the call.
     ///
-    /// @param check any path; every result of checking it has been agreed by a majority
+    /// @param check the path for a check transaction. It can be any path, because a majority must agree on the result even if the node is missing
     /// @param reads executed after the check; if empty, the result of the check is returned
     Outcome renew(String check, List<Op> reads, Deadline by) throws InterruptedException {
         while (true) {
@@ -240,8 +235,7 @@ final class LeaseSession {
         }
     }
 
-    /// Ends the session unless it was renewed in time. A renewal comes before this, or finds the
-    /// session gone.
+    /// Ends the session unless it was renewed in time. A concurrent renewal either is recorded before this, or finds the session ended.
     ///
     /// @return the time that was left
     synchronized Duration endIfExpired() {

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Writes persistent keys, and deletes keys of both kinds.
 final class PlainKeys {
 
-    /// A removed sync key is set to this value instead, as in Patroni, so that its version keeps
-    /// increasing.
+    /// The value that is written instead of deleting the sync key, as in Patroni, so that its version keeps increasing.
     private static final String NO_SYNC = "{}";
 
     private static final String SYNC = KeyPaths.key(DcsKey.SYNC);
@@ -98,7 +97,7 @@ final class PlainKeys {
         };
     }
 
-    /// Returns null if the write should be retried because the key changed after it was read.
+    /// Converts the response to a write into a result. Returns null if the write should be retried because the key changed after it was read.
     static @Nullable WriteResult settled(Answer answer, Precondition when, int last) {
         return switch (answer.code()) {
             case OK -> new WriteResult.Applied(KeyRevision.of(answer.written(last)).token());

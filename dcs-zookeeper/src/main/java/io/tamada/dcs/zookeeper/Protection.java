@@ -20,15 +20,13 @@ import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
 
-/// Closes the nodes of a cluster that everybody can write, which Patroni and earlier releases
-/// create. The namespace is shared with other clusters, and stays as it is.
+/// Restricts write access to a cluster's nodes if they are world-writable, as Patroni and earlier releases create them. The namespace node is shared with other clusters, and is not changed.
 final class Protection {
     private static final System.Logger LOG = System.getLogger(Protection.class.getName());
     private static final Duration WHILE_OPEN = Duration.ofSeconds(10);
     private static final Duration WHILE_CLOSED = Duration.ofMinutes(2);
 
-    /// The members must agree in this many checks in a row, so that one that is restarting or
-    /// reconnecting is not overlooked.
+    /// The number of consecutive checks in which the members must have a common ACL, so that a member that is restarting or reconnecting is not overlooked.
     static final int AGREEMENTS = 3;
 
     private final Layout layout;
@@ -47,7 +45,7 @@ final class Protection {
         next = Deadline.after(time, WHILE_OPEN);
     }
 
-    /// Notes the key of this member. A tool has none, and changes no ACL.
+    /// Records the key of this member. A tool has no member key, and changes no ACL.
     void registered(String key) {
         ownKey = key;
     }
@@ -71,8 +69,7 @@ final class Protection {
         }
     }
 
-    /// Returns whether the cluster is closed. The base node goes first: it decides the ACL of new
-    /// nodes, and any member finishes the work from there.
+    /// Restricts the ACLs if all members agree, and returns whether the cluster is now restricted. The base node is changed first: it determines the ACL of new nodes, and any member can then finish the work.
     boolean check(Deadline by) throws InterruptedException {
         List<ACL> base = work.acl(layout.base(), by).entries();
         List<Op> reads =
@@ -103,7 +100,7 @@ final class Protection {
         return !Acls.isClosed(wanted) || closeKeys(members, wanted, by);
     }
 
-    /// The leader keeps a slot for a member that is down, whose login is not known.
+    /// Whether all members are registered, including this one. A replication slot in `retain_slots` without a member key belongs to a member that is down, whose login is unknown.
     private boolean isComplete(List<String> members, @Nullable Node status) {
         if (members.stream().noneMatch(name -> (KeyPaths.MEMBERS + name).equals(ownKey))) {
             return false;
@@ -153,7 +150,7 @@ final class Protection {
         return closed;
     }
 
-    /// An ACL that somebody has restricted is kept.
+    /// Sets the ACL of a node if it is world-writable. An ACL that is already restricted is kept.
     private boolean close(String path, List<ACL> acl, Deadline by) throws InterruptedException {
         AclAnswer present = work.acl(path, by);
         return Acls.isOpen(present.entries())

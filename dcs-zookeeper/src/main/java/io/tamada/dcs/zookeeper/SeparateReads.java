@@ -16,9 +16,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/// Reads several nodes as one state with the requests of ZooKeeper 3.4, which cannot put reads into
-/// a `multi`. All nodes are read twice in one round trip. If both passes agree, that state held
-/// between them. The base node is among them, because it shows a key that came and went.
+/// Reads several nodes consistently on ZooKeeper 3.4, which cannot put reads into a `multi`. All nodes are read twice in one round trip. If both passes agree, the nodes had that state at the moment between them. The base node is read too, because its `Stat` reveals a key that was created and deleted in the meantime.
 final class SeparateReads {
     private record Read(Code code, OpResult result, @Nullable Stat stat) {}
 
@@ -54,7 +52,7 @@ final class SeparateReads {
                 });
     }
 
-    /// Returns what a `multi` would: the code of the first read that has failed.
+    /// Combines the reads into the result that a `multi` would return, with the code of the first read that failed.
     private static Answer answer(List<Read> reads) {
         for (Read read : reads) {
             if (!Set.of(Code.OK, Code.NONODE, Code.NOAUTH).contains(read.code())) {

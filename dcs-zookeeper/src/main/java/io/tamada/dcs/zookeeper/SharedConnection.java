@@ -87,7 +87,7 @@ final class SharedConnection implements AutoCloseable {
         Handle[] self = new Handle[1];
         lock.lock();
         try {
-            // Events wait until the handle is known.
+            // The lock delays events until the handle has been assigned.
             self[0] =
                     dialer.permanent(
                             timeoutMillis,
@@ -96,7 +96,7 @@ final class SharedConnection implements AutoCloseable {
                                         event.getType() == EventType.None
                                                 && turned(event.getState(), self);
                                 watcher.process(event);
-                                // A cache sets its watches only if Curator knows of the connection.
+                                // Restart the caches after Curator has processed the event: a cache sets its watches only if Curator knows that it is connected.
                                 if (connected && !closed) {
                                     hints.values().forEach(ChangeHints::restart);
                                 }
@@ -109,6 +109,8 @@ final class SharedConnection implements AutoCloseable {
         }
     }
 
+    /// Records a change of a handle's connection state.
+    ///
     /// @return whether the newest handle has connected
     private boolean turned(KeeperState state, Handle[] self) {
         boolean connected = state == KeeperState.SyncConnected;
@@ -228,7 +230,7 @@ final class SharedConnection implements AutoCloseable {
         }
     }
 
-    /// Switches to another server, because this one responded to nothing while a call was waiting.
+    /// Switches to another server, because this one answered no request during the whole timeout of a call.
     private void replace(ZooKeeper unresponsive) {
         lock.lock();
         try {

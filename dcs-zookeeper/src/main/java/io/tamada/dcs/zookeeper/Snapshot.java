@@ -76,8 +76,7 @@ final class Snapshot {
         }
     }
 
-    /// Everybody may be able to read, so a wrong login would show only when the member needs the
-    /// lease. The server checks the permission before the version, which no node has.
+    /// Tests the permission to write, without changing anything. The nodes may be world-readable, so a wrong login would otherwise show only when the member needs the lease. The write requires an impossible version, and the server checks the permission before the version.
     private Answer tryWriting(Deadline by) throws InterruptedException {
         Answer answer = work.multi(List.of(Layout.counted(layout.base(), -2)), by);
         mayWrite = answer.code() == Code.BADVERSION || answer.code() == Code.NONODE;

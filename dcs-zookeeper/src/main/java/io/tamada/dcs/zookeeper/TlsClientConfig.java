@@ -38,7 +38,9 @@ final class TlsClientConfig extends ZKClientConfig {
         return false;
     }
 
-    /// @return whether there was a new channel
+    /// Adds the TLS connector to the channel that is being initialized.
+    ///
+    /// @return whether there was such a channel
     private boolean addConnector() {
         boolean added = false;
         if (ThreadExecutorMap.currentExecutor() instanceof SingleThreadEventLoop loop) {

@@ -32,7 +32,7 @@ record TlsFiles(PemTls pem, @Nullable String keyPassword, boolean verifiesNames)
         return new TlsFiles(section.tls(true), section.exactly("key_password"), verify);
     }
 
-    /// Reads the files. Those that are renewed later apply to the connections made after that.
+    /// Reads the TLS files. If they are renewed later, new connections use the new files.
     ///
     /// @throws IllegalArgumentException when a file is unusable now
     SSLContext context() {

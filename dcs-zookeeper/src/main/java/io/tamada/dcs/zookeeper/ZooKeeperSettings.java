@@ -88,7 +88,7 @@ record ZooKeeperSettings(
         // SASL needs a slow reverse DNS lookup, which is pointless without a login.
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, Boolean.toString(login));
         if (login && config.getProperty(X509Util.FIPS_MODE_PROPERTY) == null) {
-            // The library's default forbids login by name and password.
+            // The library's default, FIPS mode, forbids login by name and password.
             config.setProperty(X509Util.FIPS_MODE_PROPERTY, "false");
         }
         return config;

@@ -28,7 +28,7 @@ final class ZooKeeperStore implements KeyValueStore {
 
     static final String CLOSED = "the DCS client is closed";
 
-    /// A server grants at least twice its tick time, which is almost always more than this.
+    /// The minimum TTL. A server grants at least twice its tick time, which is almost always more than this.
     private static final Duration TTL_MIN = Duration.ofSeconds(1);
 
     private static final DcsCapabilities CAPABILITIES =
@@ -47,7 +47,7 @@ final class ZooKeeperStore implements KeyValueStore {
     final Protection protection;
     private volatile boolean closed;
 
-    /// @param reload gives the dialer the servers of a changed section
+    /// @param reload passes the servers of a reloaded section to the [Dialer]
     /// @param release called by [#close], to close a connection that no other client shares
     ZooKeeperStore(
             Layout layout,

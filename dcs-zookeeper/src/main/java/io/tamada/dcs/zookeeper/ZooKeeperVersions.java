@@ -37,7 +37,7 @@ record ZooKeeperVersions(Supplier<List<InetSocketAddress>> servers, @Nullable SS
                         .results()
                         .forEach(version -> found.add(version.group(1)));
             } catch (IOException _) {
-                // The calls report a server that is unreachable.
+                // An unreachable server is reported by the ordinary calls.
             }
         }
         return found;

@@ -12,15 +12,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The directory of segments that form the log. Not thread-safe.
+/// The directory of segments that form the log. This class is not thread-safe.
 ///
-/// Segments are named after their first index, and each continues the previous one. A segment that
-/// restarts the log, after a snapshot was installed, makes all earlier ones obsolete. They are
-/// deleted when it is found.
+/// Segments are named after their first index, and each continues the previous one. A segment that restarts the log, after a snapshot was installed, makes all earlier ones obsolete. They are deleted when it is found.
 ///
-/// Entries that are discarded from the start stay readable until the next ones are. The consensus
-/// library checks that an entry exists and then reads it without a lock, so a snapshot can come
-/// between the two, and the library stops the node if the entry is gone.
+/// Entries that are discarded from the start of the log stay readable until more segments are discarded. The consensus library checks that an entry exists and then reads it without a lock. A snapshot can come between the two, and the library stops the node if the entry is gone.
 final class SegmentFiles {
 
     private static final String SUFFIX = ".log";
@@ -29,7 +25,7 @@ final class SegmentFiles {
     private final int segmentBytes;
     private final List<Segment> segments = new ArrayList<>();
 
-    /// Deleted, but still open.
+    /// The segments whose files have been deleted, but that are still open for reading.
     private final List<Segment> discarded = new ArrayList<>();
 
     private long firstIndex = 1;
@@ -160,7 +156,7 @@ final class SegmentFiles {
         segments.getLast().append(bodies);
     }
 
-    /// Only the last segment is ever written to.
+    /// Syncs the last segment, which is the only one that is written to.
     void sync() throws IOException {
         if (!segments.isEmpty()) {
             segments.getLast().sync();

@@ -40,7 +40,7 @@ public final class SegmentLog implements LogStorage {
         void received(long index, long term);
     }
 
-    /// Is told where the log ends: after it has grown on disk, and before it shrinks.
+    /// Receives the last index of the log: after the log has grown on disk, and before it shrinks.
     public interface End {
         void endsAt(long index) throws IOException;
     }

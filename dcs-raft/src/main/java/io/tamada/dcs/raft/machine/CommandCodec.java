@@ -186,7 +186,7 @@ public final class CommandCodec {
         void write(DataOutput out) throws IOException;
     }
 
-    /// The bytes of a body.
+    /// Returns the bytes that the given writer produces.
     public static byte[] written(Body body) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// lock that the thread may need.
 final class AppendProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
 
-    /// @param executor for requests that come without a connection of their own
+    /// @param executor required by the superclass; [RaftRpcHandlers] runs appends on the executor of their connection instead
     AppendProcessor(Executor executor) {
         super(executor, AppendEntriesResponse.getDefaultInstance());
     }

@@ -4,12 +4,9 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The heap that the accepted links take together: requests from their first byte until they are
-/// answered, and responses until they are written.
+/// Limits the total heap used by incoming connections. A request counts from its first byte until it is answered, and a response until it is written.
 ///
-/// Beyond the limit, the link that holds the most is closed. Heartbeats and lease renewals are
-/// small, so their links stay open. A leader that sends a long log too quickly reconnects and
-/// continues after the entries that have arrived.
+/// When the limit is exceeded, the connection that uses the most is closed. Heartbeats and lease renewals are small, so their connections stay open. A leader that sends a long log too quickly reconnects and continues after the entries that have arrived.
 final class Backlog {
 
     private static final System.Logger LOG = System.getLogger(Backlog.class.getName());
@@ -22,6 +19,8 @@ final class Backlog {
         this.bytesMax = bytesMax;
     }
 
+    /// Adds bytes to a connection's total.
+    ///
     /// @return false if the link is closed, possibly by this call
     synchronized boolean add(Link link, long bytes) {
         if (link.isOpen()) {
@@ -43,7 +42,7 @@ final class Backlog {
         }
     }
 
-    /// Call this after the link has been closed.
+    /// Releases all bytes of a link. Call this after the link has been closed.
     synchronized void forget(Link link) {
         Long bytes = held.remove(link);
         total -= bytes == null ? 0 : bytes;

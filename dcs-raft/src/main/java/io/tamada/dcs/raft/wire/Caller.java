@@ -99,7 +99,6 @@ public final class Caller implements AutoCloseable {
         return wrongPasswords.values().stream().findFirst().orElse(null);
     }
 
-    /// Whether this caller is closed.
     public boolean isClosed() {
         return closed;
     }

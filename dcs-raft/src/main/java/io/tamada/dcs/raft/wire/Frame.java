@@ -29,7 +29,7 @@ record Frame(boolean request, long id, int type, byte[] body) {
 
     /// Reads the next frame of a connection: its length and its encrypted bytes.
     ///
-    /// @param room asked for the size of the body before memory is allocated for it
+    /// @param room decides whether a body of the given size may be read; called before memory is allocated for it
     static Frame read(DataInput in, FrameCipher opening, IntPredicate room) throws IOException {
         int length = in.readInt();
         if (length < HEAD + FrameCipher.TAG || length > MAX + FrameCipher.TAG) {

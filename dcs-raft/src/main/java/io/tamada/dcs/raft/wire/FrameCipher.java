@@ -38,6 +38,8 @@ final class FrameCipher {
         return new FrameCipher(Cipher.DECRYPT_MODE, key);
     }
 
+    /// Encrypts or decrypts the next frame.
+    ///
     /// @throws IOException if the frame is not the peer's authentic next frame
     byte[] next(byte[] frame) throws IOException {
         byte[] nonce = ByteBuffer.allocate(12).putLong(4, number++).array();

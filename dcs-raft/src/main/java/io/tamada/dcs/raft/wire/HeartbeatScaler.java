@@ -9,13 +9,13 @@ import java.util.concurrent.TimeUnit;
 /// cannot change the interval, but gets its timers from this class.
 public class HeartbeatScaler {
 
-    /// The pace of the node that is being started on this thread.
+    /// The scaler of the node that is being started on this thread.
     public static final ScopedValue<HeartbeatScaler> OF_NODE = ScopedValue.newInstance();
 
     private final long heartbeatMillis;
     private volatile double stretch = 1;
 
-    /// Creates a pace.
+    /// Creates a scaler.
     ///
     /// @param heartbeat the configured heartbeat interval
     public HeartbeatScaler(Duration heartbeat) {

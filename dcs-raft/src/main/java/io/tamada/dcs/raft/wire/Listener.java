@@ -28,10 +28,10 @@ public final class Listener implements AutoCloseable {
 
     private static final Duration LET_GO = Duration.ofSeconds(2);
 
-    /// A new link replaces the one that has been idle for longest.
+    /// The maximum number of authenticated connections. A new one replaces the one that has been idle for longest.
     static final int LINKS_MAX = 512;
 
-    /// Enough for the largest response, and a quarter of the voter's heap.
+    /// The memory limit for pending requests and responses. It is enough for the largest response, and is a quarter of a standalone voter's heap.
     static final int BACKLOG_BYTES = 12 << 20;
 
     private final Network network;
@@ -64,7 +64,7 @@ public final class Listener implements AutoCloseable {
             return link;
         }
 
-        /// Call this only once.
+        /// Sends the response. Call this only once.
         public void answer(int type, byte[] reply) {
             backlog.remove(link, requestCost(frame.body().length));
             if (backlog.add(link, reply.length)) {
@@ -73,7 +73,7 @@ public final class Listener implements AutoCloseable {
         }
     }
 
-    /// A request is decrypted, copied and parsed, and may get a thread.
+    /// Estimates the memory that a request needs: it is decrypted, copied and parsed, and may get a thread.
     private static long requestCost(int bodyBytes) {
         return 3L * bodyBytes + 4096;
     }

@@ -50,12 +50,12 @@ public class Network {
         this.protection = protection;
     }
 
-    /// Applies to new connections. The others stay until [#closeOutdated].
+    /// Sets the passwords and TLS settings for new connections. Existing ones stay open until [#closeOutdated] is called.
     public void protect(Protection changed) {
         protection = changed;
     }
 
-    /// Closes the connections that could not be made any more.
+    /// Closes the connections whose password or use of TLS is no longer allowed.
     public void closeOutdated() {
         List<Protection.Way> ways = protection.ways();
         links.stream().filter(link -> !ways.contains(link.way())).forEach(Link::close);
@@ -92,9 +92,9 @@ public class Network {
         }
     }
 
-    /// Opens a new connection and closes it.
+    /// Tests a new connection to a node, and closes it again.
     ///
-    /// @return why that has failed; null on success
+    /// @return why the connection failed; null on success
     public @Nullable String tryConnection(Address node) {
         try (Link _ = connect(node, HANDSHAKE_MILLIS)) {
             return null;
@@ -103,7 +103,7 @@ public class Network {
         }
     }
 
-    /// Whether a connection to the node is rejected or answered, as opposed to never made.
+    /// Whether the node is running: it accepts a connection, or rejects it because of the password or TLS.
     public boolean isPresent(Address node) {
         try (Link _ = connect(node, HANDSHAKE_MILLIS)) {
             return true;

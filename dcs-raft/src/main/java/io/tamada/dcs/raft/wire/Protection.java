@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// How connections are protected. During a change, a node has more than one way.
+/// The passwords and TLS settings for connections. While these are being changed, a node accepts both the old and the new ones.
 ///
 /// @param secrets the accepted secrets, in the order in which they are tried
 /// @param tls supplies the context for each new connection; null without TLS
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 public record Protection(
         List<GroupSecret> secrets, @Nullable Supplier<SSLContext> tls, boolean plain) {
 
-    /// How one connection is protected.
+    /// The secret of one connection, and whether it uses TLS.
     record Way(GroupSecret secret, boolean tls) {}
 
-    /// Returns the ways to connect, the preferred one first.
+    /// Returns the allowed combinations of secret and TLS, with the preferred one first.
     List<Way> ways() {
         return Stream.of(true, false)
                 .filter(secured -> secured ? tls != null : plain)

@@ -82,7 +82,7 @@ public final class RaftRpcHandlers {
             incoming.answer(Messages.typeOf(response), ((Message) response).toByteArray());
         }
 
-        /// Only the library's own append processor calls this.
+        /// Not supported. Only the library's own append processor calls this, and [AppendProcessor] replaces it.
         @Override
         public Connection getConnection() {
             throw new IllegalStateException("connection attributes are not supported");

@@ -14,7 +14,7 @@ public final class WireRpcFactory implements RaftRpcFactory {
 
     @Override
     public void registerProtobufSerializer(String className, Object... arguments) {
-        // Messages already lists all types.
+        // There is nothing to register, because the class Messages lists all types.
     }
 
     @Override
