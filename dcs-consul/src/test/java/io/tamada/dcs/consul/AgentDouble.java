@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
-/// Answers in the place of a Consul agent.
+/// A fake Consul agent.
 final class AgentDouble implements AutoCloseable {
 
     /// @param status as in `200 OK`; header lines may follow

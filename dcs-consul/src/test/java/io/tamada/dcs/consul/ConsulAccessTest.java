@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Access lists, TLS, datacenters, checks and services, on real servers.
+/// ACLs, TLS, data centers, health checks and services, on real servers.
 @Tag("integration")
 class ConsulAccessTest {
 

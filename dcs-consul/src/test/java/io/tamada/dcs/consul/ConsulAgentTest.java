@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kiwiproject.consul.model.session.ImmutableSession;
 
-/// What is added to the requests of consul-client, and what is kept from its callers.
+/// How requests of consul-client are amended, and how invalid responses are handled.
 class ConsulAgentTest {
 
     private static Deadline soon() {

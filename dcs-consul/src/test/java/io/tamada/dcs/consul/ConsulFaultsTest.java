@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What fails around a store on Consul. It knows one agent, which passes on what it is asked.
+/// Network and server failures with Consul. The client knows one agent, which forwards its requests.
 @Tag("integration")
 class ConsulFaultsTest extends DcsFaultsContract {
 

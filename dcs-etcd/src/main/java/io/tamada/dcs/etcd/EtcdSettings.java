@@ -29,7 +29,6 @@ record EtcdSettings(
         @Nullable PemTls tls,
         @Nullable Login login) {
 
-    /// The settings, for validation and documentation.
     static final StoreSetting USE_PROXIES =
             StoreSetting.of(
                             "use_proxies",
@@ -57,6 +56,7 @@ record EtcdSettings(
                     Kind.FLAG,
                     "Whether the Common Name of a certificate without DNS or IP alternative names can match the host name. If unset, it can unless there is a DNS alternative name.");
 
+    /// The settings, for validation and documentation.
     static final List<StoreSetting> DESCRIBED =
             List.of(
                     StoreSetting.of("hosts", Kind.LIST, "List of etcd servers, each as host:port.")

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Users and certificates by version 2 of the interface, on real servers.
+/// Authentication and TLS with the v2 API, on real servers.
 @Tag("integration")
 @Tag("full")
 class Etcd2AccessTest {

@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
-/// The store contract by version 2 of the interface.
+/// The DCS contract with the v2 API.
 @Tag("integration")
 class Etcd2ContractTest extends DcsServerContract {
 

@@ -6,7 +6,7 @@ import io.tamada.ha.model.MemberName;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 
-/// What fails around a store that uses version 2 of the interface.
+/// Network and server failures with the v2 API.
 @Tag("integration")
 @Tag("full")
 class Etcd2FaultsTest extends EtcdFaultsContract {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Calls to v2 servers whose responses a real one gives too rarely to wait for.
+/// Calls to fake v2 servers, for responses that a real server rarely gives.
 class Etcd2HttpTest {
 
     private static final KeyPaths PATHS = KeyPaths.of("/service", "demo", null);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The leader key by version 2 of the interface, where answers are lost at a chosen moment.
+/// The leader key with the v2 API, on a fake server that loses responses at a chosen moment.
 class Etcd2LeaseTest {
 
     private static final KeyPaths PATHS = KeyPaths.of("/service", "lease", null);

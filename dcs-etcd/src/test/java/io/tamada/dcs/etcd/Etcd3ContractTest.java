@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
-/// The store contract by version 3 of the interface.
+/// The DCS contract with the v3 API.
 @Tag("integration")
 @Tag("smoke")
 class Etcd3ContractTest extends DcsServerContract {

@@ -18,7 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What fails around a store that uses version 3 of the interface.
+/// Network and server failures with the v3 API.
 @Tag("integration")
 class Etcd3FaultsTest extends EtcdFaultsContract {
 

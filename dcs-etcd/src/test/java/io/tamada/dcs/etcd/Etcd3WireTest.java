@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Calls to servers that say what a real one says too rarely to wait for.
+/// Calls to fake v3 servers, for responses that a real server rarely gives.
 class Etcd3WireTest {
 
     private static Server server(String refusal) throws IOException {

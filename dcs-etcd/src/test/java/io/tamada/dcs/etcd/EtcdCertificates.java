@@ -6,8 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What a server shows that asks its clients for certificates, and what they show: with a key in
-/// the form that many tools still write.
+/// Server and client certificates for mutual TLS, with a key in the traditional format that many tools still write.
 record EtcdCertificates(
         Certificates authority, Certificates strangers, Certificates.Signed client, Path key) {
 

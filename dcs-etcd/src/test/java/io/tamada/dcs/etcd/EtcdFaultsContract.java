@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// What fails around a store on etcd, by either version of its interface.
+/// Network and server failures with either version of the etcd API.
 abstract class EtcdFaultsContract extends DcsFaultsContract {
 
     static final KeyPaths PATHS = KeyPaths.of("/service", "faults", null);

@@ -9,8 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/// A server of which one key is asked for, by version 2 of etcd's interface. It is created, renewed
-/// and deleted as etcd does it, and what goes wrong is chosen.
+/// A fake etcd v2 server with one key. It creates, renews and deletes the key as etcd does, and a test can inject failures.
 final class FakeLeaderKey implements AutoCloseable {
 
     private static final String COMPARE_FAILED =

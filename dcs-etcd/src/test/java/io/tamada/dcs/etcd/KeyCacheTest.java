@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Answers and events that overtake one another, get lost, and come from a store that was set back.
+/// The cache when responses and events arrive out of order, are lost, or come from an etcd whose revision went backwards.
 class KeyCacheTest {
 
     private static final Duration WITHIN = Duration.ofNanos(100);

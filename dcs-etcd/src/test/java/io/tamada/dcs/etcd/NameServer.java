@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A DNS server that knows services only (RFC 1035, RFC 2782).
+/// A DNS server that serves only SRV records (RFC 1035, RFC 2782).
 final class NameServer implements AutoCloseable {
 
     private static final int SRV = 33;

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Stands between a store and a real API server: passes requests on, or answers some in its place.
+/// A proxy in front of a real API server, which forwards requests or answers some of them itself.
 final class ApiDouble implements AutoCloseable {
 
     record Request(String method, String path, String query) {

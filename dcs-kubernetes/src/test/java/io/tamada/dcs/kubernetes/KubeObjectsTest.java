@@ -29,8 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What is known of the cluster's objects, and what is done to them, by answers of an API server
-/// that a test makes up.
+/// Caching, watching and editing objects, against a scripted API server.
 class KubeObjectsTest {
 
     private static final TimeSource TIME = new SystemTime();

@@ -31,8 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Rights, tokens, objects and pods that aren't as they should be, on a real API server: each is
-/// told, nothing is overwritten, and a lease is not lost before its time.
+/// Wrong permissions, tokens, objects and pods, on a real API server. Each is reported, nothing is overwritten, and no lease ends early.
 class KubernetesAccessTest extends OnApiServer {
 
     private DistributedConfigStore open(TestNamespace namespace, @Nullable String member) {

@@ -31,8 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A real API server that says now and then that it is busy, or that it has forgotten what a watch
-/// wants to go on from.
+/// A real API server that sometimes responds that it is busy, or that a watch's resource version is too old.
 class KubernetesFaultsTest extends OnApiServer {
 
     private ApiDouble api(String host) throws Exception {

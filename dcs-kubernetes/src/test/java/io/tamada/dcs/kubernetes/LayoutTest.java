@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The annotations are Patroni's: these are written down as one of its clusters has them.
+/// The annotations match Patroni's. The expected values are those of a Patroni cluster.
 class LayoutTest {
 
     private static final Layout ENDPOINTS = new Layout("demo", true);

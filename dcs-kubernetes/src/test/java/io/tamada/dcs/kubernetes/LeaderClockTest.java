@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Who leads is judged by when the record was seen to change, never by what moments it tells.
+/// Lease expiry depends on when the record was seen to change, never on the timestamps in it.
 class LeaderClockTest {
 
     private static final Duration TTL = Duration.ofSeconds(30);

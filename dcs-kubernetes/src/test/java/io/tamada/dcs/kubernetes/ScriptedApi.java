@@ -25,7 +25,7 @@ import okhttp3.HttpUrl;
 import okhttp3.OkHttpClient;
 import org.jspecify.annotations.Nullable;
 
-/// An API server that answers as a test wants it to: what a real one says too rarely to wait for.
+/// A fake API server with scripted responses, for those that a real server rarely gives.
 final class ScriptedApi implements AutoCloseable {
 
     /// @param retryAfter in seconds; 0 for none

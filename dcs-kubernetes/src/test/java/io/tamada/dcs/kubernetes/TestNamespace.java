@@ -18,8 +18,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// A namespace of its own on a real API server, in which a cluster has just the rights that the
-/// manifests grant, and pods that are objects only.
+/// A separate namespace on a real API server. The cluster has only the permissions that the manifests grant, and its pods run no containers.
 record TestNamespace(KubernetesServer server, String name, Mode mode, Path account) {
 
     static final TimeSource TIME = new SystemTime();

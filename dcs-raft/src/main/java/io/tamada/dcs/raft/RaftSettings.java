@@ -51,7 +51,6 @@ record RaftSettings(
     /// The port for a URL that has none.
     static final int PORT = 2222;
 
-    /// The section's settings, for validation and documentation.
     static final StoreSetting MIN_TIMEOUT =
             StoreSetting.of(
                             "min_timeout",
@@ -84,6 +83,7 @@ record RaftSettings(
             StoreSetting.of("leader_fallback_timeout", Kind.SECONDS, "Accepted for compatibility.")
                     .or("30.0");
 
+    /// The section's settings, for validation and documentation.
     static final List<StoreSetting> DESCRIBED =
             List.of(
                     StoreSetting.of(

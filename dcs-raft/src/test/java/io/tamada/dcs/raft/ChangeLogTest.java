@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What a node tells that leads now about changes before.
+/// Which earlier changes the current leader reports to a watch.
 class ChangeLogTest {
 
     private final ChangeLog changes = new ChangeLog();

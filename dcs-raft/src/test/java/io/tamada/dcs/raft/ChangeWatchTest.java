@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/// What who watches hears while the group's leader comes and goes.
+/// The hints that a watch delivers when the Raft leader is lost and returns.
 class ChangeWatchTest {
 
     /// Somewhere on the network. It answers when its wait is over, since nothing ever changes; what

@@ -15,9 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Members count one counter up, each by compare-and-set, and check what a single copy of it would
-/// show: nobody gets a number that somebody else got, and no read begun after an acknowledgement
-/// shows less.
+/// Members increment one counter by compare-and-set, and check linearizability: no two get the same number, and no read that starts after an acknowledgement returns less.
 final class CounterHistory {
 
     private static final String KEY = "counter";

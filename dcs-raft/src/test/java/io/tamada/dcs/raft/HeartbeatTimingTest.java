@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Signs of life and the patience with which they are awaited, as sessions come and go.
+/// How the heartbeat interval and the election timeout follow the TTLs of the sessions.
 class HeartbeatTimingTest {
 
     private static final Duration LONG = Duration.ofSeconds(30);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A voter that has lost a part of what it promised does not vote until it has caught up.
+/// A voter that has lost acknowledged data does not vote until it has caught up.
 @Tag("integration")
 @Execution(ExecutionMode.CONCURRENT)
 class LostFilesTest {

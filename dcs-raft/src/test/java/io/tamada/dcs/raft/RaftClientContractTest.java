@@ -3,7 +3,7 @@ package io.tamada.dcs.raft;
 import io.tamada.dcs.KeyPaths;
 import org.junit.jupiter.api.Tag;
 
-/// The contract as members without a node see it.
+/// The DCS contract for members that run no Raft node.
 @Tag("integration")
 @Tag("smoke")
 class RaftClientContractTest extends RaftContract {

@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
-/// Real nodes on loopback ports with their data in a temporary folder.
+/// Real nodes on loopback ports, with their data in a temporary directory.
 final class RaftGroup implements AutoCloseable {
 
     static final TimeSource TIME = new SystemTime();

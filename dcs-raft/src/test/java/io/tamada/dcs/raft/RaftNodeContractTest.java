@@ -2,7 +2,7 @@ package io.tamada.dcs.raft;
 
 import io.tamada.dcs.KeyPaths;
 
-/// The contract as members see it that run a node.
+/// The DCS contract for members that run a Raft node.
 class RaftNodeContractTest extends RaftContract {
 
     @Override

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two members and a voter that speak TLS, and who else knows their password.
+/// Two members and a voter that use TLS, and other clients that know their password.
 @Tag("full")
 class RaftTlsTest {
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Thousands of writes: the disk stays small, and who was away for long gets a snapshot.
+/// After thousands of writes the log stays small, and a node that was down for long gets a snapshot.
 @Tag("integration")
 class SnapshotTest {
 

@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Answers as Exhibitor does when asked which servers there are.
+/// A fake Exhibitor that serves the list of ZooKeeper servers.
 final class FakeExhibitor implements AutoCloseable {
 
     private final HttpServer server;

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Who may do what, and TLS, on real servers.
+/// ACLs, authentication and TLS, on real servers.
 @Tag("integration")
 class ZooKeeperAccessTest {
 

@@ -30,7 +30,7 @@ import org.apache.zookeeper.Op;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What fails around a store on ZooKeeper.
+/// Network and server failures with ZooKeeper.
 @Tag("integration")
 class ZooKeeperFaultsTest extends DcsFaultsContract {
 

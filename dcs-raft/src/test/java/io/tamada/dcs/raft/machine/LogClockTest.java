@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Several nodes with clocks of their own share one log; the lead moves about; entries reach each
-/// node late.
+/// Simulates several nodes that have their own clocks and share one log. The leader changes, and entries reach each node with a delay.
 class LogClockTest {
 
     private static final long DELAY_MAX = 40;

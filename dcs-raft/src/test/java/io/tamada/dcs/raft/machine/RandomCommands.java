@@ -3,7 +3,7 @@ package io.tamada.dcs.raft.machine;
 import io.tamada.dcs.raft.machine.Command.Condition;
 import java.util.Random;
 
-/// Commands over few keys and sessions, so that they meet.
+/// Random commands on few keys and sessions, so that they conflict.
 final class RandomCommands {
 
     private RandomCommands() {}
