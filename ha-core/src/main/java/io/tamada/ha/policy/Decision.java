@@ -84,20 +84,20 @@ public sealed interface Decision {
     /// Check whether the local data can follow a source.
     record Compare(Rule rule, Upstream source) implements Decision {}
 
-    /// Request what these peers know of the cluster.
+    /// Request the cluster record of these peers: the latest state of the cluster that each has seen.
     record AskRecords(Rule rule, Set<Peer> peers) implements Decision {
         public AskRecords {
             peers = Set.copyOf(peers);
         }
     }
 
-    /// Check whether the server that the data directory names still serves this cluster.
+    /// Check whether the upstream server in the local recovery configuration still serves this cluster.
     record AskUpstream(Rule rule, Upstream source) implements Decision {}
 
     /// Read where the WAL of the stopped primary ends.
     record ReadWalEnd(Rule rule) implements Decision {}
 
-    /// Find the servers of an embedded DCS that may run a member which has no key.
+    /// Find the nodes of an embedded DCS whose member has not written a member key yet.
     record AskPartners(Rule rule) implements Decision {}
 
     /// Check whether logical slots could be copied from the leader.

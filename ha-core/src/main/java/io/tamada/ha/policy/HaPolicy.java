@@ -142,7 +142,8 @@ public final class HaPolicy {
         Duration left = d.entitledFor();
         if (!d.authority().isNone() && d.seen.isWritable()) {
             atMost = Durations.shorter(atMost, left.minus(LeaseMargins.stop(d.effectiveTtl())));
-            // A loop_wait that suits the ttl may leave no time to ask for failsafe consent.
+            // A loop_wait that is valid for the ttl may leave no time to request failsafe consent once the watchdog's
+            // margin is subtracted.
             if (d.seen.watchdogMargin().isPositive()) {
                 atMost = Durations.shorter(atMost, d.effectiveTtl().dividedBy(3));
             }

@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// An [Observation] without the policy's memory. The records of that memory take their transitions
-/// from it, so none of them can read another.
+/// An [Observation] without the policy's memory. The records in that memory are updated from this interface, so none of
+/// them can read another.
 public interface Observed {
 
     MemberSettings me();
@@ -110,7 +110,7 @@ public interface Observed {
         return store() instanceof StoreAnswer.Seen(ClusterView view) ? view : null;
     }
 
-    /// Returns the state of the DCS; no keys if it is unreachable.
+    /// Returns the state of the DCS, or an empty view if it is unreachable.
     default ClusterView viewOrEmpty() {
         return Objects.requireNonNullElse(view(), ClusterView.EMPTY);
     }
@@ -166,7 +166,7 @@ public interface Observed {
         return now() - sinceNanos >= ago.toNanos();
     }
 
-    /// The same for a condition that may not hold at all.
+    /// Whether a condition has held for at least this long. A null `sinceNanos` means that it does not hold.
     default boolean hasLasted(@Nullable Long sinceNanos, Duration atLeast) {
         return sinceNanos != null && hasElapsed(sinceNanos, atLeast);
     }
@@ -185,7 +185,8 @@ public interface Observed {
         return !evidence().has(rule);
     }
 
-    /// Returns since when a condition has held, given the last result; null if it does not hold.
+    /// Returns the time at which a condition began to hold; null if it does not hold. `before` is the result of the
+    /// previous call.
     default @Nullable Long since(@Nullable Long before, boolean holds) {
         return holds ? Objects.requireNonNullElse(before, now()) : null;
     }
@@ -201,7 +202,7 @@ public interface Observed {
         return task() instanceof TaskView.Running(_, _, boolean cancelled) && cancelled;
     }
 
-    /// Whether no server runs, the last one was a primary, and none has recovered since.
+    /// Whether the server is stopped, last ran as a primary, and has not been set up for recovery since.
     default boolean hasPrimaryData() {
         return postgres() instanceof LocalPostgres.Stopped stopped
                 && stopped.control() != null

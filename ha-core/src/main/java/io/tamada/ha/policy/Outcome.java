@@ -29,7 +29,7 @@ public sealed interface Outcome {
     /// @param certain whether it is certain that no postmaster is running
     record OfFence(boolean certain) implements Outcome {}
 
-    /// The records of the peers that responded.
+    /// The cluster records of the peers that responded.
     record OfRecords(Map<MemberName, ClusterRecord> records) implements Outcome {
         public OfRecords {
             records = Collections.unmodifiableMap(new TreeMap<>(records));
@@ -42,7 +42,7 @@ public sealed interface Outcome {
     /// The end of the local WAL; null if it is unknown.
     record OfWalEnd(@Nullable Lsn end) implements Outcome {}
 
-    /// The servers of an embedded DCS that may run a member which has no key.
+    /// The nodes of an embedded DCS whose member has not written a member key yet.
     record OfPartners(List<String> absent) implements Outcome {
         public OfPartners {
             absent = List.copyOf(absent);

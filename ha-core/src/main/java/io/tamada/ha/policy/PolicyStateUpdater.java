@@ -10,7 +10,7 @@ import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 
-/// Shows each observation to the parts of the memory, before any rule is evaluated.
+/// Updates each part of the memory from the observation, before any rule is evaluated.
 final class PolicyStateUpdater {
 
     private PolicyStateUpdater() {}
@@ -19,7 +19,7 @@ final class PolicyStateUpdater {
         Observation seen = d.seen;
         Memory.Draft m = d.memory;
         if (seen.evidence().equals(Evidence.NONE)) {
-            // Before the agent's state, from which it learns that a pause has ended.
+            // The rewind state is updated first, because it needs to know whether the previous cycle was paused.
             m.rewind = m.rewind.beginCycle(seen, m.agent.wasPaused());
             m.agent = m.agent.beginCycle(seen);
             m.start = m.start.beginCycle(seen);
@@ -29,7 +29,7 @@ final class PolicyStateUpdater {
             m.election = m.election.beginCycle(seen);
             m.lease = m.lease.beginCycle(seen);
         }
-        // In every round, so that this member's own writes are included.
+        // These updates run before every decision of a cycle, so that they include this member's own writes.
         if (seen.store() instanceof StoreAnswer.Seen(ClusterView view)) {
             if (!view.isLeaderless() && m.cluster.lastHealthy() == null) {
                 m.requests = m.requests.restore(seen, view);

@@ -10,9 +10,9 @@ import java.util.Set;
 /// @param memory the state for the next observation
 /// @param says the message of the decision
 /// @param because the alternatives considered and why they were rejected
-/// @param warnings those of them that an operator should see
-/// @param alarms those of them that repeat an alarm, which is logged when it changes
-/// @param facts what programs read in the journal, as codes
+/// @param warnings the entries of `because` that are logged as warnings
+/// @param alarms the entries of `because` that repeat an alarm; an alarm is logged only when it changes
+/// @param facts keys and values that are stored in the journal for programs to read
 public record Step(
         Decision decision,
         Memory memory,

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a peer says when it is asked, beginning with a standby on the first timeline.
+/// Builds the status responses of a peer. The default is a standby on the first timeline.
 final class Answers {
 
     private final long position;

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// No cluster yet, or no data yet.
+/// Tests the rules for a cluster that does not exist yet, and for a member without data.
 class BootstrapRulesTest {
 
     private static Given unborn() {

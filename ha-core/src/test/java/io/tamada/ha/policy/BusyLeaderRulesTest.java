@@ -22,8 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Switchovers, crashes and promotions on a busy database, and tags that say something else than
-/// what streams.
+/// Tests switchovers, crashes and promotions on a busy database, and tags that disagree with the actual replication.
 class BusyLeaderRulesTest {
     private static final long MB = 1 << 20;
     private static final long END = 500 * MB;

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Nobody leads.
+/// Tests the rules for a cluster without a leader.
 class ElectionRulesTest {
 
     /// A race with `b`, which led, and `c`.

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Somebody else leads.
+/// Tests the rules for when another member is the leader.
 class FollowerRulesTest {
 
     // ---- nothing to do

@@ -16,7 +16,7 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import org.junit.jupiter.api.Test;
 
-/// Does the data belong to this cluster?
+/// Tests the check that the local data belongs to this cluster.
 class IdentityRulesTest {
 
     private static Given foreign() {

@@ -39,7 +39,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// I hold the lease, and a server runs.
+/// Tests the rules for a member that holds the lease and has a running server.
 class LeaderRulesTest {
 
     private static final Stop AT_ONCE =

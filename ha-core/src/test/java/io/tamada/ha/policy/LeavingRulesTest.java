@@ -13,7 +13,7 @@ import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// The agent was asked to end.
+/// Tests the rules for agent shutdown.
 class LeavingRulesTest {
 
     private static Stop stop(boolean checkpoint) {

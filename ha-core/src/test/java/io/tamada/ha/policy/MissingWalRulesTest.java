@@ -19,7 +19,7 @@ import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// A standby's next WAL is gone at its source.
+/// Tests the rules for a standby whose next WAL has been removed from its upstream.
 class MissingWalRulesTest {
 
     private static final PostgresTask COPY = new PostgresTask.Reinitialize(upstreamOf("b"), false);

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/// The store is silent.
+/// Tests the rules for an unreachable DCS.
 class OutageRulesTest {
 
     private static Given leader(Duration left) {

@@ -13,12 +13,12 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What synchronous replication in quorum mode consists of: the key and the setting. The primary is
+/// A model of synchronous replication in quorum mode: the `/sync` key and `synchronous_standby_names`. The primary is
 /// always `a`.
 ///
 /// @param key `/sync`
-/// @param number how many the setting wants
-/// @param names whom the setting names
+/// @param number how many standbys must confirm according to the setting
+/// @param names the standbys in the setting
 record QuorumWorld(SyncState key, int number, Set<MemberName> names) {
 
     static final MemberName ME = MemberName.of("a");

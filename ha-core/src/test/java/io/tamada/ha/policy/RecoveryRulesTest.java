@@ -38,7 +38,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// There is data, and no server runs on it.
+/// Tests the rules for a stopped server that has data.
 class RecoveryRulesTest {
 
     private static final Duration START = Duration.ofMinutes(5);

@@ -27,7 +27,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What operators ask of this member.
+/// Tests the operator requests to restart and reinitialize a member.
 class RequestRulesTest {
 
     private static OperatorRequest restart(

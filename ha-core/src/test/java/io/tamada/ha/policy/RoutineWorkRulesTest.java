@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What goes on without the DCS or a leader.
+/// Tests the routine work that continues without the DCS or a leader.
 class RoutineWorkRulesTest {
 
     private static final Duration LATER = Duration.ofSeconds(10);

@@ -4,8 +4,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// Which rules the tests of the policy made fire. Every decision that a test looks at is noted
-/// here, and nowhere else.
+/// Records which rules fired in the tests of the policy. Every decision that a test examines is recorded here.
 final class RuleHits {
 
     private static final Set<Rule> HITS = Collections.synchronizedSet(EnumSet.noneOf(Rule.class));

@@ -21,7 +21,7 @@ import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A server that can't be asked, makes no progress, or is stopped by somebody else.
+/// Tests the rules for a server that cannot be queried, makes no progress, or is stopped outside the agent.
 class ServerHealthRulesTest {
 
     private static final Duration HOUR = Duration.ofHours(1);

@@ -15,7 +15,7 @@ import io.tamada.ha.port.PostgresTask.Stop;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// The disks under the data are full, broken, or silent.
+/// Tests the rules for storage that is full, faulty or unresponsive.
 class StorageRulesTest {
 
     private static final StorageFault FULL =

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Operators ask for another leader.
+/// Tests the rules for switchover and manual failover requests.
 class SwitchoverRulesTest {
 
     private static Given leader() {

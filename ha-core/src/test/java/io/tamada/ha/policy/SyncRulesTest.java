@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// The leader keeps the key and the setting of synchronous replication in order.
+/// Tests how the leader maintains `/sync` and `synchronous_standby_names`.
 class SyncRulesTest {
 
     private static Given priority() {

@@ -25,9 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Commits, standbys that lag, come and go, modes that change, agents that forget, and rules that
-/// are followed one step at a time: after every event, whoever could be elected without the primary
-/// has every commit that was acknowledged; and when all is calm again, the mode comes about.
+/// Runs random sequences of commits, lagging and reconnecting standbys, mode changes and agent restarts, with the rules
+/// applied one step at a time. After every event, any member that could be elected without the primary must have every
+/// acknowledged commit. When the events stop, the configured mode must be reached.
 class SyncWalkTest {
 
     private static final int SEEDS = Integer.getInteger("walk.seeds", 2000);

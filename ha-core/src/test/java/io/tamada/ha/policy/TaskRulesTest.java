@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/// A long task runs.
+/// Tests the rules that apply while a background task runs.
 class TaskRulesTest {
 
     private static final Stop SWITCHOVER =

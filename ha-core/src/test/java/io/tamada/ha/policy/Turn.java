@@ -10,10 +10,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// What a member decided in one turn, to be asserted.
+/// The decisions of a member in one HA cycle, for assertions.
 ///
-/// @param steps all its steps; the last one waits, or changes what a new look has to find
-/// @param after the member as it is then
+/// @param steps all steps of the cycle; the last one waits, or changes something that requires a new observation
+/// @param after the state of the member after the cycle
 record Turn(List<Step> steps, Given after) {
 
     private static final Set<Rule> ROUTINE =

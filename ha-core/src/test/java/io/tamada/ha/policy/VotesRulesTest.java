@@ -13,8 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Where a majority may let a primary go on without the store, a majority has to vote for its
-/// successor.
+/// Tests that a successor needs a majority of votes if a majority can let a primary continue without the DCS.
 class VotesRulesTest {
 
     /// `b` led, and is silent.

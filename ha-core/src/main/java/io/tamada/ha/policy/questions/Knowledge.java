@@ -12,13 +12,13 @@ import io.tamada.ha.policy.StoreAnswer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// What a question may read: the observation, and the memory as the rules have left it so far.
-/// Nothing can be changed or decided through it.
+/// The read-only input of the functions in this package: the observation, and the memory with the changes that the
+/// rules have made so far.
 public interface Knowledge {
 
     Observation seen();
 
-    /// Unlike [Observation#memory], this includes the transitions of the current decision.
+    /// Returns the current memory. Unlike [Observation#memory], it includes the changes made during this decision.
     Memory memory();
 
     default MemberName me() {

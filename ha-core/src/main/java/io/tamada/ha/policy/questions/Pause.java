@@ -11,7 +11,7 @@ public final class Pause {
 
     private static final Set<Rule> PERMITTED =
             EnumSet.of(
-                    // Operators' requests.
+                    // These rules carry out operator requests.
                     Rule.RESTART,
                     Rule.REINITIALIZE,
                     Rule.CANCEL_FOR_REINITIALIZE,
@@ -21,14 +21,14 @@ public final class Pause {
                     // Before version 13 only a restart changes the upstream.
                     Rule.FOLLOW_BY_RESTART,
                     Rule.FOLLOW_REMOTE_BY_RESTART,
-                    // The end of work that has begun.
+                    // These rules complete work that has already begun.
                     Rule.POST_BOOTSTRAP,
                     Rule.START_STANDBY_LEADER,
                     Rule.BOOTSTRAP_DISCARD,
                     Rule.CRASH_RECOVERY_TOO_SLOW,
                     Rule.COPY_STALLED);
 
-    /// Permitted while the agent owes a start.
+    /// The rules that are also permitted while the server is down only for work that the agent has begun.
     private static final Set<Rule> UNTIL_STARTED =
             EnumSet.of(
                     Rule.RECOVER_IN_SINGLE_USER_MODE,

@@ -8,9 +8,9 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Observation;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the demotion of a running cluster lossless. Before it stops, the primary names itself in
-/// [StandbyCluster#HANDOVER_FROM]. It removes its name when the other site has all its WAL. Until
-/// then no member is rewound, and only an operator can give that WAL up.
+/// Prevents data loss when a running cluster is demoted to a standby cluster. Before it stops, the primary writes its
+/// name to [StandbyCluster#HANDOVER_FROM]. It removes the name when the other site has all its WAL. Until then no
+/// member is rewound, and only an operator can give up that WAL.
 public final class SiteHandover {
 
     private SiteHandover() {}
@@ -24,7 +24,7 @@ public final class SiteHandover {
         return StandbyCluster.handoverFrom(seen.settings().document());
     }
 
-    /// Returns null if there is no server to ask.
+    /// Returns the remote source of the standby cluster; null if no host is configured.
     public static @Nullable Upstream source(Observation seen) {
         StandbyCluster remote = seen.settings().standbyCluster();
         return remote == null || remote.host() == null ? null : new Upstream.Remote(remote);

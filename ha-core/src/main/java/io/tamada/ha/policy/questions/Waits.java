@@ -23,14 +23,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Ensures that every wait ends or raises an alarm. A rule that holds is a wait unless it is listed
-/// here as a steady state, so new rules are covered automatically.
+/// Raises an alarm for any wait that lasts too long. Every decision to do nothing is treated as a wait unless its rule
+/// is listed here as a steady state, so new rules are covered automatically.
 public final class Waits {
 
     private static final Duration ALARM_MIN = Duration.ofSeconds(15);
     private static final Duration ALARM_MAX = Duration.ofMinutes(1);
 
-    /// Copies and scripts may be idle while another host works for them.
+    /// The longest time without progress before an alarm. A copy or a script may be idle locally while it waits for
+    /// another host.
     private static final Duration IDLE_MAX = Duration.ofMinutes(5);
 
     private static final Set<Rule> STEADY =
@@ -51,7 +52,8 @@ public final class Waits {
 
     private Waits() {}
 
-    /// One ttl, within which a normal failover completes.
+    /// Returns how long a wait may last without an alarm: one ttl, within which a normal failover completes, but
+    /// between 15 seconds and one minute.
     public static Duration alarmAfter(Observation seen) {
         return clamp(seen.settings().timings().ttl(), ALARM_MAX);
     }
@@ -172,7 +174,8 @@ public final class Waits {
                             : seen.postgres() instanceof LocalPostgres.Stopping
                                     ? "the shutdown"
                                     : "recovery";
-            // A stall proves no damage, so only a copy, which has nothing to lose, may be given up.
+            // A stall does not prove that the data is damaged, so starting over is advised only for a copy, which has
+            // no data to lose.
             boolean copies =
                     seen.runs(PostgresTask.Clone.class)
                             || seen.runs(PostgresTask.Reinitialize.class);

@@ -15,8 +15,8 @@ public record WriteAuthority(Basis basis, long untilNanos) {
 
     public enum Basis {
         NONE,
-        /// A lease that was not won in an election. A running primary continues, but none is
-        /// started until the other members have been asked.
+        /// A lease that was not won in an election. A running primary continues, but a stopped one is not started until
+        /// the other members have been queried.
         UNVERIFIED_LEASE,
         LEASE,
         /// Failsafe consent that outlasts the lease.
@@ -44,7 +44,7 @@ public record WriteAuthority(Basis basis, long untilNanos) {
         return basis == Basis.NONE;
     }
 
-    /// Returns the time that is left, which is negative after the end and without any authority.
+    /// Returns the remaining time. It is negative if the authority has expired or there is none.
     public Duration remainingAt(long nowNanos) {
         return isNone() ? Duration.ofDays(-1) : Duration.ofNanos(untilNanos - nowNanos);
     }

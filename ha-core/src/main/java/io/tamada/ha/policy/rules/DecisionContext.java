@@ -68,12 +68,12 @@ public final class DecisionContext implements Knowledge {
         return memory.build();
     }
 
-    /// Whether the rule may fire, which only a [Pause] prevents.
+    /// Whether the rule may fire. Only maintenance mode prevents that; see [Pause].
     public boolean permits(Rule rule) {
         return Pause.permits(this, rule);
     }
 
-    /// Whether a scheduled action that is this late was missed.
+    /// Whether a scheduled action is so late that it is discarded.
     public boolean isTooLate(Duration late) {
         return late.compareTo(loopWait().multipliedBy(3).dividedBy(2)) > 0;
     }
@@ -83,31 +83,31 @@ public final class DecisionContext implements Knowledge {
         because.add(sentence);
     }
 
-    /// Records a code in the journal, for programs.
+    /// Records a key and value in the journal, for programs to read.
     public void fact(String key, String value) {
         facts.put(key, value);
     }
 
-    /// The same for a rule that ends without a decision.
+    /// Records why a rule does not apply, and returns null so that the next rule is evaluated.
     public @Nullable Decision pass(String reason) {
         because(reason);
         return null;
     }
 
-    /// The same for a reason that is logged as a warning.
+    /// Records a reason that is also logged as a warning.
     public void warn(String sentence) {
         because(sentence);
         warnings.add(sentence);
     }
 
-    /// Records a problem that has an alarm of its own as a reason.
+    /// Records an alarm as a reason. It is not logged again, because alarms are logged when they change.
     public void alarm(Finding problem) {
         String sentence = "ALARM: " + problem.message();
         because(sentence);
         alarms.add(sentence);
     }
 
-    /// Rules that may have a decision.
+    /// A group of rules that returns a decision, or null if none of them applies.
     @FunctionalInterface
     public interface Consideration {
         @Nullable Decision decide();
@@ -124,7 +124,7 @@ public final class DecisionContext implements Knowledge {
         return null;
     }
 
-    /// The same if the last of them always decides.
+    /// Evaluates the rules in order until one decides. The last one must always decide.
     public Decision first(Consideration... rules) {
         return Objects.requireNonNull(firstIfAny(rules), "no rule produced a decision");
     }
@@ -172,7 +172,8 @@ public final class DecisionContext implements Knowledge {
         return said(new Decision.Coordinate(rule, step), details);
     }
 
-    /// Releases the lease, and with it the grace that would outlast its key.
+    /// Releases the lease. This also ends the grace period during which the primary could keep running without its
+    /// leader key.
     public Decision release(Rule rule, @Nullable Lsn lastPosition, Object... details) {
         memory.lease = memory.lease.releases();
         return coordinate(rule, new CoordinationStep.Release(lastPosition), details);

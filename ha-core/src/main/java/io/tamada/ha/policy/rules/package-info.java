@@ -1,4 +1,4 @@
-/// The third layer of the policy: the rules, which alone make decisions and assign the memory.
+/// The third layer of the policy: the rules. Only they make decisions and change the memory.
 @NullMarked
 package io.tamada.ha.policy.rules;
 

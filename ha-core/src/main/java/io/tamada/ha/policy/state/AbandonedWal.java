@@ -9,9 +9,7 @@ import io.tamada.ha.policy.Observed;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// WAL that an election gave up, although a live member had it and it was more than
-/// `maximum_lag_on_failover`. A short ttl serves to notice a lost host. It does not mean that such
-/// a loss is acceptable sooner.
+/// WAL that was lost in a failover although a running member had it, and that exceeded `maximum_lag_on_failover`.
 ///
 /// @param holder the member that had the WAL, but did not become ready in time
 /// @param from the end of the winner's WAL
@@ -19,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// @param atNanos when the winner requested the lease
 public record AbandonedWal(MemberName holder, Lsn from, Lsn to, long atNanos) {
 
-    /// How long an election waits for such a member, however short the ttl is.
+    /// The minimum time that an election waits for a member with that much more WAL. A short ttl is meant to detect a
+    /// lost host quickly, and does not make such a loss acceptable sooner.
     public static final Duration WAIT_MIN = Duration.ofSeconds(30);
 
-    /// Nothing repairs the loss, so the alarm ends by itself.
+    /// How long the alarm is raised. The loss cannot be repaired, so the alarm ends by itself.
     private static final Duration REPORTED_FOR = Duration.ofHours(1);
 
     private static final AlarmCode WAL_ABANDONED =

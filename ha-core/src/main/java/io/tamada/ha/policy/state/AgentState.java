@@ -9,9 +9,9 @@ import io.tamada.ha.policy.Outcome;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// What lasts as long as the agent runs.
+/// The state of the agent process, which is kept for as long as the agent runs.
 ///
-/// @param firstTurnNanos when the first cycle ran, before which nothing is known
+/// @param firstTurnNanos when the first HA cycle ran; the agent knows nothing about earlier times
 /// @param wasPaused whether the last cycle ran in maintenance mode
 /// @param configured the settings last applied to PostgreSQL; null if they must be applied
 /// @param startedWithoutStore whether this agent started a standby because the DCS was unreachable
@@ -32,9 +32,9 @@ public record AgentState(
         return new AgentState(first, seen.paused(), configured, startedWithoutStore, dcs);
     }
 
-    /// A write without a response shows an outage as well as a failed read does. So does a cycle
-    /// that outlasts its view: the other members have waited for the same peers, and lost their
-    /// keys.
+    /// Notes an outage of the DCS, which a write without a response shows as well as a failed read. A cycle that runs
+    /// for so long that its view expires is treated as an outage too: the other members have waited for the same peers,
+    /// and their member keys have expired meanwhile.
     public AgentState update(Observed seen) {
         return seen.view() == null
                         || seen.evidence().outcomes().values().stream()
@@ -62,8 +62,9 @@ public record AgentState(
         return seen.hasLasted(firstTurnNanos, seen.ttl());
     }
 
-    /// Whether a member key may be missing only because of an outage of the DCS. Its member has one
-    /// ttl to write it again, after it has waited for the peers that were lost in that outage.
+    /// Whether a member key may be missing only because of a recent outage of the DCS. After an outage, each member
+    /// gets one ttl to write its key again, plus the timeout of its requests to the peers that failed during the
+    /// outage.
     public boolean keysMayReturn(Observed seen) {
         Duration peers = LeaseMargins.peerTimeout(seen.settings().timings());
         return !seen.hasLasted(dcsSinceNanos, seen.ttl().plus(peers));

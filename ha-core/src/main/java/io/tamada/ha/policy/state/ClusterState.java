@@ -13,16 +13,16 @@ import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import org.jspecify.annotations.Nullable;
 
-/// What this agent has seen of the cluster, beyond the current view.
+/// What this agent remembers about the cluster, in addition to the current state of the DCS.
 ///
 /// @param lastHealthy the last view that had a leader; its members are queried in a race
-/// @param record what this member has read from its own DCS, also in earlier runs. Only this is
-///   shown to other members.
-/// @param learned the record with what other members have shown, also in earlier runs; null if they
-///   have added nothing
+/// @param record the cluster state that this member has read from its own DCS, including in earlier runs of the agent.
+///     Other members are sent only this record.
+/// @param learned `record` merged with the records of other members, including in earlier runs of the agent; null if
+///     they have added nothing
 /// @param heartbeat the last lease renewal of another leader; null if it publishes none
 /// @param leaderProbe the last request to a leader whose lease was about to expire
-/// @param leaderSeenNanos when a leader was last known to be alive, which its key does not show
+/// @param leaderSeenNanos when a leader was last known to be alive; the existence of the leader key does not prove that
 /// @param askedNanos when the other members were last asked for their records
 public record ClusterState(
         @Nullable ClusterView lastHealthy,
@@ -35,14 +35,14 @@ public record ClusterState(
 
     public static final ClusterState NONE = starting(StoredRecords.NONE);
 
-    /// For how many ttls a lost leader is not expected back.
+    /// For how many ttls an unreachable former leader is not expected to return.
     private static final int LOST_TTLS = 2;
 
     public static ClusterState starting(StoredRecords stored) {
         return new ClusterState(null, stored.own(), stored.learned(), null, null, null, null);
     }
 
-    /// Returns what must survive a restart.
+    /// Returns the records that must be stored so that they survive a restart of the agent.
     public StoredRecords stored() {
         return new StoredRecords(record, learned);
     }
@@ -84,11 +84,12 @@ public record ClusterState(
                 asked);
     }
 
-    /// Returns the part of a record that still applies. Without `/initialize`, a new cluster begins
-    /// with a bootstrap, or with data that an operator has promoted. Each may keep the system
-    /// identifier.
+    /// Returns the part of a cluster record that still applies. If `/initialize` is missing, a bootstrap or a manually
+    /// promoted server starts a new cluster, and the record is dropped. The new cluster may have the same system
+    /// identifier in both cases.
     private ClusterRecord kept(ClusterRecord whole, Observed seen, ClusterView view) {
-        // Only the own record shows a move. Other members may still know an earlier address.
+        // Only this member's own record shows that its address has changed, because other members may still know an
+        // earlier address.
         ClusterRecord here =
                 record.hasMoved(seen.name(), seen.me().apiUrl()) ? whole.withoutAddresses() : whole;
         if (view.systemId() != null) {
@@ -123,14 +124,15 @@ public record ClusterState(
                 lastHealthy, record, learned, heartbeat, probe, leaderSeenNanos, askedNanos);
     }
 
-    /// A member has responded as the primary.
+    /// Records that a member has just responded as the primary.
     public ClusterState seesLeader(Observed seen) {
         return new ClusterState(
                 lastHealthy, record, learned, heartbeat, leaderProbe, seen.now(), askedNanos);
     }
 
-    /// Whether a request to this peer timed out just before its leader key expired. A peer that
-    /// responded, even without a position, may be a standby by now, and costs nothing to ask again.
+    /// Whether a request to this peer timed out just before its leader key expired, so that the election need not query
+    /// it again. A peer that responded, even without a WAL position, is queried again: it may be a standby by now, and
+    /// the request is quick.
     public boolean foundUnreachable(Observed seen, MemberName peer) {
         LeaderProbe probe = leaderProbe;
         Heartbeat last = heartbeat;
@@ -145,14 +147,15 @@ public record ClusterState(
                 && probe.endedNanos() - last.firstSeenNanos() > 0;
     }
 
-    /// A former leader with that much more WAL goes first, so it is worth another request.
+    /// Whether the former leader published more than `maximum_lag_on_failover` beyond the local position. It would then
+    /// take precedence in the election, so it is worth another request.
     private static boolean isFarAhead(Observed seen) {
         return seen.postgres() instanceof LocalPostgres.Standby standby
                 && seen.viewOrEmpty().status().optime().minus(standby.position())
                         > seen.settings().maximumLagOnFailover();
     }
 
-    /// Whether this peer has lately been unreachable as the leader, and has no member key since.
+    /// Whether this peer was recently found unreachable while it was the leader, and has no member key.
     public boolean wasLost(Observed seen, MemberName peer) {
         LeaderProbe probe = leaderProbe;
         return probe != null
@@ -168,7 +171,7 @@ public record ClusterState(
         return last != null && seen.hasElapsed(last.firstSeenNanos(), last.ttl().dividedBy(2));
     }
 
-    /// Keeps only what is known about another member's lease.
+    /// Forgets everything except what is known about another member's lease.
     public ClusterState forgetData() {
         return new ClusterState(
                 null, ClusterRecord.NONE, null, heartbeat, null, leaderSeenNanos, null);

@@ -11,12 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// This member's part in a leader race.
 ///
 /// @param sinceNanos when the current race began; null while there is a leader
-/// @param generation the lease whose end stopped the WAL receiver, which makes the position final
-/// @param wonRequest the request under which the lease was requested, until it is cleared
+/// @param generation identifies the ended lease for which this member has stopped its WAL receiver, so that its WAL
+///     position is final; null if the position is not final
+/// @param wonRequest the switchover or failover request under which this member requested the lease, until that request
+///     is cleared
 /// @param wonAfter what the DCS showed when the race was decided, until the lease is verified
-/// @param noRaceUntilNanos until when this member stays out, after a failed promotion; 0 for never
-/// @param gaveWayNanos when it last gave up a stalled promotion
-/// @param abandoned the WAL that its last request for the lease gave up; null for none
+/// @param noRaceUntilNanos until when this member skips the leader race after a failed promotion; 0 if it does not
+/// @param gaveWayNanos when this member last gave up a stalled promotion
+/// @param abandoned the WAL of another member that this member gave up when it last requested the lease; null for none
 public record ElectionState(
         @Nullable Long sinceNanos,
         @Nullable String generation,
@@ -94,7 +96,7 @@ public record ElectionState(
                 sinceNanos, generation, wonRequest, wonAfter, noRaceUntilNanos, gaveWayNanos, wal);
     }
 
-    /// Begins or cancels a back-off of one ttl.
+    /// Starts or cancels the period of one ttl during which this member skips the leader race.
     public ElectionState staysOut(Observed seen, boolean out) {
         long until = out ? seen.now() + seen.ttl().toNanos() : 0;
         return new ElectionState(

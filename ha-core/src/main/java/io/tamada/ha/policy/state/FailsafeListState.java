@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// reachable and the lease is not held.
 ///
 /// @param listIsOurs whether this leader wrote the list under its lease
-/// @param listInDoubt the union of the lists that were sent since the last applied write
-/// @param listWhenAsked the revision under which a new lease was requested, until it is verified
+/// @param listInDoubt the union of the lists that were sent since the last confirmed write; null if there are none
+/// @param listWhenAsked the revision of the list when this member requested a new lease, until that lease is verified
 public record FailsafeListState(
         boolean listIsOurs, @Nullable FailsafeList listInDoubt, @Nullable Revision listWhenAsked) {
 
@@ -24,8 +24,9 @@ public record FailsafeListState(
         return seen.applied(Rule.PUBLISH_FAILSAFE) ? new FailsafeListState(true, null, null) : this;
     }
 
-    /// A list may be in effect from the moment it is sent. Its write's result comes too late to
-    /// note that: after a timeout there is no view from which the list could be computed again.
+    /// Records a list before it is written, because it may take effect from the moment it is sent. It cannot be
+    /// recorded when the result arrives: after a timeout there is no DCS state from which the list could be computed
+    /// again.
     public FailsafeListState sends(FailsafeList list) {
         FailsafeList doubt = listInDoubt == null ? list : listInDoubt.or(list);
         return new FailsafeListState(listIsOurs, doubt, listWhenAsked);
@@ -35,7 +36,7 @@ public record FailsafeListState(
         return new FailsafeListState(listIsOurs, listInDoubt, list);
     }
 
-    /// The leader must write the list again before it relies on it.
+    /// Records that the leader must write the list again before it relies on it.
     public FailsafeListState disowns() {
         return new FailsafeListState(false, listInDoubt, listWhenAsked);
     }

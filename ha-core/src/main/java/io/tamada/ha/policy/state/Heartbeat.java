@@ -32,7 +32,7 @@ public record Heartbeat(
         return firstSeenNanos + ttl.toNanos() / 4;
     }
 
-    /// The leader key exists. If it is not the one seen before, the holder has a new lease, which
+    /// Records that the leader key exists. If it is not the key that was seen before, the holder has a new lease, which
     /// its member key may not show yet.
     public Heartbeat held(String bySession, long now) {
         boolean reacquired =
@@ -41,15 +41,15 @@ public record Heartbeat(
                 holder, bySession, renewal, ttl, reacquired ? now : firstSeenNanos, now, null);
     }
 
-    /// The leader key does not exist.
+    /// Records that the leader key does not exist.
     public Heartbeat vanished(long now) {
         return vanishedNanos != null
                 ? this
                 : new Heartbeat(holder, session, renewal, ttl, firstSeenNanos, lastSeenNanos, now);
     }
 
-    /// Whether renewals are published. If each member measures the ttl itself, no lease can end
-    /// early.
+    /// Whether the leader publishes its lease renewals. This is needed only if the DCS expires the lease. If each
+    /// member measures the ttl itself, no lease can end early.
     public static boolean isPublished(Observed seen) {
         return seen.capabilities().expiry() == DcsCapabilities.Expiry.STORE;
     }

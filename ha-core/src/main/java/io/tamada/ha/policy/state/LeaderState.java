@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// What this member has done under its lease. It is dropped with the lease.
 ///
 /// @param failedPromotions the number of consecutive failed promotions
-/// @param syncBeforeClaim the `/sync` key that it replaced, until it accepts writes
+/// @param syncBeforeClaim the `/sync` key that this member replaced before its promotion; it is kept until the server
+///     accepts writes
 /// @param isStandbyLeader whether the server was configured as the standby leader
 /// @param slotsSeen when each member was last seen, by slot name
-/// @param unusedNumber null unless the reserved timeline number may be given back
+/// @param unusedNumber the timeline reservation that may still be withdrawn; null if there is none
 public record LeaderState(
         int failedPromotions,
         @Nullable SyncState syncBeforeClaim,
@@ -25,9 +26,9 @@ public record LeaderState(
         Map<String, Long> slotsSeen,
         @Nullable UnusedNumber unusedNumber) {
 
-    /// A reservation that was made under this lease, and that no server was asked to use.
+    /// A timeline number that was reserved under this lease, and that no server was asked to use.
     ///
-    /// @param replaced the reservation before it
+    /// @param replaced the previous reservation in the DCS
     public record UnusedNumber(
             ClusterStatus.Reservation own, ClusterStatus.@Nullable Reservation replaced) {}
 
@@ -49,13 +50,13 @@ public record LeaderState(
         }
         int failed = failedPromotions + (result instanceof TaskResult.Failed ? 1 : 0);
         SyncState before = result.succeeded() ? null : syncBeforeClaim;
-        // After any other result, the server may have received the request.
+        // After any result other than a refusal, the server may have received the promotion request.
         boolean refused = result instanceof TaskResult.Failed(_, boolean retry) && !retry;
         return new LeaderState(
                 failed, before, isStandbyLeader, slotsSeen, refused ? unusedNumber : null);
     }
 
-    /// @param before null once the key must not be restored
+    /// @param before the `/sync` key to restore if the promotion is cancelled; null if it must no longer be restored
     public LeaderState replacesSyncKey(@Nullable SyncState before) {
         return new LeaderState(failedPromotions, before, isStandbyLeader, slotsSeen, unusedNumber);
     }
@@ -69,7 +70,7 @@ public record LeaderState(
         return new LeaderState(failedPromotions, syncBeforeClaim, done, slotsSeen, unusedNumber);
     }
 
-    /// Ends the retention of an absent member's slot with the next status that is published.
+    /// Ends the retention of an absent member's slot. This takes effect when `/status` is next published.
     public LeaderState expires(Observed seen, String slot) {
         Map<String, Long> slots = new HashMap<>(slotsSeen);
         slots.put(slot, seen.now() - seen.settings().memberSlotsTtl().toNanos() - 1);

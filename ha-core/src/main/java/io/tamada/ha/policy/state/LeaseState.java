@@ -9,14 +9,16 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a `WriteAuthority` depends on, besides the lease itself.
+/// The state that determines a `WriteAuthority` together with the lease itself.
 ///
 /// @param trustedNanos when this member last won or held a lease that needs no verification; null
 ///   if another member has led since
-/// @param doubtedNanos since when it has held a key that it did not win, until that is verified
+/// @param doubtedNanos since when this member has held a leader key that it did not win in an election; null once that
+///     lease is verified
 /// @param consentUntilNanos when failsafe consent for this member expires; 0 for none
 /// @param askedNanos when consent or votes were last requested; their validity starts then
-/// @param graceUntilNanos until when all other members wait if the key disappears; 0 for never
+/// @param graceUntilNanos until when all other members wait if the leader key disappears early; 0 if they would not
+///     wait
 public record LeaseState(
         @Nullable Long trustedNanos,
         @Nullable Long doubtedNanos,
@@ -30,9 +32,9 @@ public record LeaseState(
         return doubtedNanos != null;
     }
 
-    /// Ends consent when the DCS contradicts it or grants a longer lease. Consent outlives the
-    /// lease under which it was requested. It also survives a DCS that is back but has granted no
-    /// new lease, because the DCS may fail again first.
+    /// Ends failsafe consent when the DCS shows another leader, refuses the lease or grants a lease that lasts longer
+    /// than the consent. Consent remains valid after the lease under which it was requested. It also remains valid if
+    /// the DCS is reachable again but has granted no new lease, because the DCS may fail again first.
     public LeaseState beginCycle(Observed seen) {
         if (!seen.isWritable()) {
             return primaryIsGone();
@@ -82,9 +84,9 @@ public record LeaseState(
                 .allMatch(member -> member != null && member.waitsForLease());
     }
 
-    /// This member is about to acquire the key without an election. Only a server that has accepted
-    /// writes throughout keeps its trust. For any other, the key may come from a request that timed
-    /// out, and that the DCS applied after another member had led.
+    /// Records that this member is about to acquire the leader key without an election. The lease must be verified
+    /// unless the server has accepted writes without interruption. Otherwise the key may come from a request that timed
+    /// out, and that the DCS applied after another member had been the leader.
     public LeaseState takes(Observed seen) {
         return !seen.postgres().mayAcceptWrites()
                         || trustedNanos == null
@@ -93,7 +95,7 @@ public record LeaseState(
                 : this;
     }
 
-    /// The lease has been verified against the other members.
+    /// Records that the lease has been won in an election or verified against the other members.
     public LeaseState trust(Observed seen) {
         return verified(seen.now(), null);
     }
@@ -111,8 +113,8 @@ public record LeaseState(
         return lasts(consentUntilNanos, 0);
     }
 
-    /// Consent and grace applied to a primary, which is no longer running. Their end must not keep
-    /// shortening the timeouts of its requests.
+    /// Clears failsafe consent and the grace period, because the primary to which they applied is no longer running.
+    /// Their expiry times would otherwise keep shortening the timeouts of this member's requests.
     public LeaseState primaryIsGone() {
         return lasts(0, 0);
     }

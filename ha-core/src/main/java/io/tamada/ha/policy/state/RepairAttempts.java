@@ -6,16 +6,16 @@ import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Consecutive failures of one rewind or reinitialization. Each makes the agent wait longer before
-/// it tries again, because an attempt examines the source and may stop the server. Another source
-/// and an operator's request are not delayed.
+/// The consecutive failures of one rewind or reinitialization. Each failure lengthens the delay before the next
+/// attempt, because an attempt examines the source and may stop the server. An attempt with another source, or on an
+/// operator's request, is not delayed.
 ///
 /// @param problem why the last one failed
 /// @param lastNanos when it ended
 public record RepairAttempts(PostgresTask task, int count, String problem, long lastNanos) {
     private static final long PAUSE_MAX_SECONDS = 30;
 
-    /// A failure after so long belongs to another incident.
+    /// After this long without a failure, the count starts again.
     private static final Duration FORGOTTEN = Duration.ofMinutes(10);
 
     /// @return null if no repair is failing

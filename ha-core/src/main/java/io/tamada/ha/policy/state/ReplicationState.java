@@ -3,7 +3,7 @@ package io.tamada.ha.policy.state;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.policy.Observed;
 
-/// What the primary's WAL senders have shown about its synchronous standbys.
+/// What the primary remembers about its WAL senders and synchronous standbys.
 public record ReplicationState(
         SyncMemory sync, SenderMemory senders, Stalls stalls, Streams streams) {
 

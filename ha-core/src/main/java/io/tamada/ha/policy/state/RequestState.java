@@ -11,10 +11,10 @@ import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
 import org.jspecify.annotations.Nullable;
 
-/// What is left to do for operators' requests.
+/// The state of the operator requests that are not complete yet.
 ///
-/// @param syncDutyReleasedAtNanos when this standby asked to leave the synchronous standbys, in
-///   order to stop
+/// @param syncDutyReleasedAtNanos when this standby asked to be removed from the synchronous standbys before a stop;
+///     null if it has not
 /// @param abandonedStop why the stop for a switchover was aborted, until that request is cleared
 /// @param pending the switchover or failover request in the DCS
 /// @param restartTurn this member's claim to a restart that no operator has requested
@@ -27,9 +27,9 @@ public record RequestState(
 
     public static final RequestState NONE = new RequestState(null, null, null, null, null);
 
-    /// @param sinceNanos when this member first saw it
-    /// @param mark set while the leader waits for the standbys' replay
-    /// @param joining set once the leader has begun to make the candidate a synchronous standby
+    /// @param sinceNanos when this member first saw the request
+    /// @param mark the position that the standbys must replay, while the leader waits for them; otherwise null
+    /// @param joining the candidate, once the leader has begun to make it a synchronous standby; otherwise null
     public record Pending(
             Revision request, long sinceNanos, @Nullable Mark mark, @Nullable Joining joining) {
 
@@ -44,11 +44,11 @@ public record RequestState(
 
     /// The candidate of a switchover that is to become a synchronous standby.
     ///
-    /// @param position the primary's position at that time. Commits do not wait for the candidate
-    ///   until it has reached it.
+    /// @param position the primary's WAL position when the candidate was chosen. Commits do not wait for the candidate
+    ///     until it has reached this position.
     public record Joining(MemberName name, Lsn position) {}
 
-    /// The end of the leader's WAL at one time.
+    /// The end of the leader's WAL, and the time at which it was read.
     public record Mark(Lsn position, long atNanos) {}
 
     public RequestState update(Observed seen, ClusterView view) {

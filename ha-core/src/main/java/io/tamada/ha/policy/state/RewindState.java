@@ -33,13 +33,13 @@ public sealed interface RewindState {
         return this instanceof Check || this instanceof Needed;
     }
 
-    /// Whether the data is not known to be able to follow, also after a failed rewind.
+    /// Whether the data still needs a comparison or a repair, which includes the case of a failed rewind.
     default boolean isOpen() {
         return isPending() || this instanceof Failed;
     }
 
-    /// Whether the data is on another branch with the same timeline number as the cluster. A
-    /// comparison of timeline numbers and positions cannot detect this.
+    /// Whether the data has diverged and cannot be rewound, for example because it has the cluster's timeline number
+    /// from another promotion. A comparison of timeline numbers and positions cannot detect that case.
     default boolean isForGood() {
         return this instanceof Needed(_, boolean rewindable) && !rewindable;
     }
@@ -55,24 +55,25 @@ public sealed interface RewindState {
         return this instanceof Rewound || this instanceof Failed;
     }
 
-    /// The data may have WAL that the next leader lacks.
+    /// Returns the state that requires a comparison, for data that may have WAL that the next leader lacks.
     default RewindState suspect() {
         return new Check();
     }
 
-    /// The data is new, or is that of the next leader.
+    /// Returns the state that requires no comparison, for data that is new or belongs to the next leader.
     default RewindState trust() {
         return new Unsuspected();
     }
 
-    /// Forgets a rewind once the standby streams, and everything after a pause, in which the
-    /// operator may have replaced the data.
+    /// Resets the state when a rewound standby streams, and at the end of maintenance mode, during which the operator
+    /// may have replaced the data.
     default RewindState beginCycle(Observed seen, boolean wasPaused) {
         boolean streams = seen.postgres() instanceof LocalPostgres.Standby s && s.isStreaming();
         return (streams && wasExecuted()) || (wasPaused && !seen.paused()) ? trust() : this;
     }
 
-    /// The next primary may continue the history that the last one had abandoned.
+    /// Requires a new comparison of diverged data when the cluster's timeline changes, because the new primary may
+    /// continue the history that the previous one had abandoned.
     default RewindState update(ClusterView view, @Nullable ClusterView before) {
         return divergence() != null
                         && !isForGood()
@@ -84,7 +85,8 @@ public sealed interface RewindState {
     }
 
     default RewindState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
-        // A running standby shows the end of its WAL more exactly than its files did.
+        // The data is compared again after a start, because a running standby reports the end of its WAL more exactly
+        // than its files do.
         boolean started =
                 task instanceof PostgresTask.StartStandby
                         && result.succeeded()
@@ -107,7 +109,8 @@ public sealed interface RewindState {
                 : this;
     }
 
-    /// Whether a copy was refused, so that the old data and its known state remain.
+    /// Whether a reinitialization failed before it removed the old data, so that what is known about that data still
+    /// applies.
     static boolean keptData(Observed seen, TaskResult copy) {
         return !copy.succeeded() && !(seen.postgres() instanceof LocalPostgres.NoData);
     }

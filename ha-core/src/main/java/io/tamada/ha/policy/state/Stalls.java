@@ -11,27 +11,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Finds the synchronous standbys that keep commits waiting while another standby has their WAL.
+/// Finds the synchronous standbys that keep commits waiting although another standby has already received the WAL of
+/// those commits.
 ///
-/// Any progress restarts the timeout, and the other standby must have reached the primary's
-/// position. A standby that is only slow, or no slower than the others, is therefore not replaced.
+/// Any progress of a standby restarts its `synchronous_standby_timeout`, and the other standby must have reached the
+/// primary's position. A standby that is only slow, or no slower than the others, is therefore not replaced.
 ///
-/// @param waits the synchronous standbys for which the timeout runs
-/// @param replaced the standbys that come last; `sinceNanos` is when each was last seen behind
+/// @param waits the synchronous standbys whose timeout is running
+/// @param replaced the standbys that have stalled and are now chosen last; `sinceNanos` is when each was last seen
+///     behind
 public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replaced) {
     static final Stalls NONE = new Stalls(Map.of(), Map.of());
 
-    /// How long a replaced standby must have caught up before its priority or site brings it back.
+    /// How long a replaced standby must stay caught up before its priority or site can make it synchronous again.
     private static final Duration HOLD_DOWN = Duration.ofSeconds(30);
 
     /// @param acknowledged the position at which the standby has stopped
     /// @param needed the primary's position when the wait began
     public record Stall(Lsn acknowledged, Lsn needed, long sinceNanos) {}
 
-    /// @param givenUp the standbys whose timeout has run out, and whose place another takes
+    /// @param givenUp the standbys whose timeout has expired, and that are replaced by another
     public record Update(Stalls next, List<MemberName> givenUp) {}
 
-    /// The groups in which standbys are chosen, first to last.
+    /// Whether a standby has not stalled, has caught up after a stall, or is still stalled. Synchronous standbys are
+    /// chosen in this order.
     public enum Standing {
         SOUND,
         RECOVERING,
@@ -45,8 +48,8 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
                 : row.position().isBefore(stall.needed) ? Standing.STALLED : Standing.RECOVERING;
     }
 
-    /// Puts the replaced standbys last. One that has caught up is not held down in favor of members
-    /// that may not be promoted.
+    /// Sorts the replaced standbys last. A replaced standby that has caught up keeps its place if none of the healthy
+    /// standbys may be promoted.
     public List<StandbyRow> ordered(List<StandbyRow> rows) {
         boolean holdDown =
                 rows.stream().anyMatch(row -> standing(row) == Standing.SOUND && row.mayLead());
@@ -97,7 +100,8 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
                 continue;
             }
             Stall before = waits.get(row.name());
-            // A probe reads the primary's position first, so it may miss the commit that waits.
+            // A probe reads the primary's position before those of the standbys, so that position may not include the
+            // waiting commit.
             Stall stall =
                     before != null
                                     && before.acknowledged.equals(row.position())

@@ -5,7 +5,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.Tags;
 import org.jspecify.annotations.Nullable;
 
-/// A standby as a row of `pg_stat_replication` and its member key show it.
+/// A standby, as described by its row in `pg_stat_replication` and by its member key.
 public record StandbyRow(
         MemberName name,
         Tags tags,

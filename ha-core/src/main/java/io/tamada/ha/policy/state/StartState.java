@@ -7,15 +7,16 @@ import io.tamada.ha.port.TaskResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The way from a stopped server to a running one. It is dropped when the server runs.
+/// The state of the attempts to start a stopped server. It is reset when the server runs.
 ///
 /// @param recovering whether the last start did not succeed, and no rule has handled that yet
 /// @param failedNanos when a start last failed
 /// @param crashRecoveryTried whether single-user recovery was tried or is to be skipped
 /// @param timeout the timeout of a requested start; null for `primary_start_timeout`
-/// @param owed whether the server is down only because of work that the agent has to finish, even
-///   in maintenance mode
-/// @param attempts null if there are none; they are kept until the server has stayed up
+/// @param owed whether the agent must start the server even in maintenance mode, because it is down only for work that
+///     the agent has begun
+/// @param attempts the starts after which the server did not stay up; null if there are none. They are kept until it
+///     has stayed up
 public record StartState(
         boolean recovering,
         @Nullable Long failedNanos,
@@ -51,12 +52,12 @@ public record StartState(
         }
         if (task instanceof PostgresTask.StartPrimary
                 || task instanceof PostgresTask.StartStandby) {
-            // A server that the host did not let start has not failed to stay up.
+            // A start that a host fault prevented is not counted as a crash.
             return !ok && seen.hostFault() != null
                     ? next
                     : next.count(StartAttempts.oneMore(seen, attempts));
         }
-        // The server was stopped on purpose, or has other data.
+        // After a deliberate stop or a change of the data, the count starts again.
         return ok
                         && !(task instanceof PostgresTask.CrashRecovery
                                 || task instanceof PostgresTask.Promote)
@@ -76,7 +77,7 @@ public record StartState(
         return new StartState(recovering, failedNanos, crashRecoveryTried, timeout, owed, attempts);
     }
 
-    /// @param delaysRetry false if the lease was released instead
+    /// @param delaysRetry whether to delay the next start; false if the lease was released instead
     public StartState failureHandled(Observed seen, boolean delaysRetry) {
         Long failed = delaysRetry ? Long.valueOf(seen.now()) : failedNanos;
         return new StartState(false, failed, crashRecoveryTried, timeout, owed, attempts);

@@ -12,15 +12,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a standby receives WAL, and the repairs attempted.
+/// Tracks whether a standby receives WAL, and what has been tried to restore its stream.
 ///
 /// @param position its position at the last probe
 /// @param starvedSinceNanos since when it has received no WAL although it should; null while WAL
 ///   arrives
-/// @param repairedNanos when that started, or when a repair was last attempted
+/// @param repairedNanos when WAL stopped arriving, or when a repair was last attempted
 /// @param bypassUntilNanos if set, the standby streams from the leader instead of its
 ///   `replicatefrom` member, at least until this time
-/// @param respite set while a new stream has brought no WAL, and has yet to last
+/// @param respite non-null while a new stream has delivered no WAL and is still too young to be considered working
 public record StreamMemory(
         Lsn position,
         @Nullable Long starvedSinceNanos,
@@ -30,15 +30,17 @@ public record StreamMemory(
 
     public static final StreamMemory NONE = new StreamMemory(Lsn.ZERO, null, 0, null, null);
 
-    /// A diverged standby is `streaming` in each attempt, while it receives its last WAL segment
-    /// again. That takes 13 s for 16 MB at 10 Mbit/s.
+    /// How long a stream without new WAL must last to be considered working. A diverged standby is `streaming` during
+    /// each connection attempt, while it receives its last WAL segment again. That takes 13 s for 16 MB at 10 Mbit/s.
     private static final Duration STREAM_MIN = Duration.ofSeconds(15);
 
-    /// @param starvedSinceNanos takes effect again if the stream ends
+    /// @param starvedSinceNanos since when no WAL had arrived before the stream began; this time applies again if the
+    ///     stream ends
     /// @param beganNanos when the stream was first seen
     public record Respite(long starvedSinceNanos, long beganNanos) {}
 
-    /// Returns the effective tags. They show the leader whether it must keep a slot for the member.
+    /// Returns the effective tags, which omit `replicatefrom` while that member is bypassed. The leader uses them to
+    /// decide whether it must keep a slot for this member.
     public Tags inForce(Tags configured) {
         if (bypassUntilNanos == null) {
             return configured;

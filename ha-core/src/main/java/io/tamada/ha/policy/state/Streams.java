@@ -20,19 +20,20 @@ import org.jspecify.annotations.Nullable;
 
 /// The WAL streams that a primary has served since it was promoted or started.
 ///
-/// @param serverStart identifies that run of the server; null if it is no primary
+/// @param serverStart the postmaster start time, which identifies this run of the server; null if the server is not a
+///     primary
 /// @param sinceNanos when the agent first saw it run as a primary
 /// @param byName the streams by their `application_name` in lower case
 public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String, Stream> byName) {
 
     static final Streams NONE = new Streams(null, 0, Map.of());
 
-    /// A standby that leaves WAL unconfirmed for this long no longer acknowledges commits.
+    /// A standby that leaves WAL unconfirmed for this long is considered to have stopped acknowledging commits.
     private static final Duration STALL = Duration.ofSeconds(2);
 
     /// @param confirmed the standby's flush position
-    /// @param behindNanos since when it has stayed there although there is more WAL
-    /// @param stalled whether it was still there in a much later HA cycle
+    /// @param behindNanos since when the flush position has not moved although the primary has more WAL
+    /// @param stalled whether the flush position had still not moved in a probe at least two seconds later
     /// @param endedNanos when the stream was first seen to have ended; null while it is open
     public record Stream(
             Lsn confirmed,
@@ -80,9 +81,9 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
         return new Streams(start, before.sinceNanos, now);
     }
 
-    /// A stream that has just ended may have confirmed more than the last probe showed, and its
-    /// slot keeps that position. Later the slot proves nothing, because it may have been created
-    /// again.
+    /// Returns the last position that a standby confirmed before its stream ended. It may have confirmed more than the
+    /// last probe showed, and its slot keeps that position. The slot is read only right after the stream has ended,
+    /// because it may be created again later.
     private static Lsn lastConfirmed(LocalPostgres.Primary p, MemberName member, Stream stream) {
         SlotFacts slot = p.server().slots().get(SlotNames.of(member));
         Lsn confirmed =
@@ -99,13 +100,14 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
     private static Stream open(Observed seen, @Nullable Stream last, Lsn confirmed, Lsn end) {
         Stream same = last != null && last.confirmed.equals(confirmed) ? last : null;
         Long behind = seen.since(same == null ? null : same.behindNanos, confirmed.isBefore(end));
-        // The later rounds of a cycle may be seconds later, and still show the same probe.
+        // Only the first decision of a cycle has a fresh probe. Later decisions may be made seconds later from the same
+        // probe.
         boolean probed = seen.evidence().equals(Evidence.NONE);
         boolean stalled = probed ? seen.hasLasted(behind, STALL) : same != null && same.stalled;
         return new Stream(confirmed, behind, stalled, null);
     }
 
-    /// Returns null if the standby has not streamed in this run.
+    /// Returns the stream of a standby; null if it has not streamed in this run of the server.
     public @Nullable Stream of(String standby) {
         return byName.get(key(standby));
     }

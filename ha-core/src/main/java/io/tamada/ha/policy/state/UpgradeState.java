@@ -20,13 +20,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What an agent remembers about the current phase of a major upgrade. It may lose all of it at any
-/// time.
+/// What an agent remembers about the current phase of a major upgrade. None of it is needed for safety after a restart
+/// of the agent.
 ///
-/// @param phase identifies the upgrade, its phase and its successor; empty without a record
-/// @param unledSinceNanos since when no other member can have extended its right to accept writes
+/// @param phase identifies the upgrade, its phase and its successor; empty if the DCS has no upgrade record
+/// @param unledSinceNanos since when no other member can have renewed a lease or obtained failsafe consent; null if one
+///     can
 /// @param attempts how the steps and tasks of this phase have ended, by title
-/// @param suspended whether the failover rules have yet to be resumed
+/// @param suspended whether the failover rules are still suspended for the upgrade
 public record UpgradeState(
         String phase,
         long sinceNanos,
@@ -44,23 +45,25 @@ public record UpgradeState(
     /// @param count how often it has run in this phase
     public record Attempt(TaskResult result, long atNanos, int count) {}
 
-    /// What the member does, for its status.
+    /// What the member is doing for the upgrade, as shown in its status.
     ///
-    /// @param sinceNanos since when it has done things of this kind
+    /// @param sinceNanos since when its activity has been of this kind
     public record Activity(Kind kind, String text, long sinceNanos) {
         static final Activity NONE = new Activity(Kind.WORKS, "", 0);
 
         public enum Kind {
             WORKS,
-            /// It waits for something, or repeats a step that fails.
+            /// The member waits for something, or retries a step that fails.
             WAITS,
             HELD,
-            /// It is held, and the others no longer keep the WAL for it.
+            /// The member is the standby that is held on the old version, and the other members no longer retain WAL
+            /// for it.
             HELD_WITHOUT_WAL
         }
     }
 
-    /// Background steps go on when the upgrade is finished.
+    /// Returns the text that identifies the phase of a record. The upgraded and finished phases have the same text, so
+    /// that background steps continue when the upgrade is finished.
     public static String phaseOf(@Nullable UpgradeRecord record) {
         return record == null
                 ? ""
@@ -105,8 +108,8 @@ public record UpgradeState(
                 : next;
     }
 
-    /// No other member holds the lease, and none can get failsafe consent, which members refuse
-    /// during a takeover.
+    /// Whether no other member holds the lease or can obtain failsafe consent. Members refuse consent during a
+    /// takeover.
     private static boolean isUnled(UpgradeRecord record, ClusterView view, MemberName me) {
         FailsafeList list = view.failsafe().value();
         long refusing =

@@ -6,10 +6,10 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.TaskResult;
 import org.jspecify.annotations.Nullable;
 
-/// Since when each condition that must end has lasted; null while it does not hold.
+/// The times at which conditions that should be temporary began. Each is null while its condition does not hold.
 ///
 /// @param waiting the member is not in a steady state
-/// @param stopping the server is shutting down without a task
+/// @param stopping the server is shutting down although the agent has not started a stop
 /// @param unsettled this standby is not streaming on the leader's timeline, or this primary waits
 ///   for its standbys
 /// @param nameTaken the member key belongs to another data directory

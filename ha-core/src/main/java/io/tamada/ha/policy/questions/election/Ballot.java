@@ -19,14 +19,13 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Who leads next. The election, the verdict, the choice of a successor and the dry run of a
-/// switchover all ask this one pure function, which does not know on which member it runs. Members
-/// that have the same facts therefore agree, and none waits for a peer that excludes itself.
+/// Determines which member should be the next leader. The election, the cluster's health verdict, the choice of a
+/// successor and the dry run of a switchover all use this pure function, whose result does not depend on the member
+/// that runs it. Members that have the same input therefore agree, and none waits for a peer that excludes itself.
 ///
-/// 1. The filter removes the members to which there is an [Objection], and in quorum mode those
-///    that the [Quorum] does not confirm.
-/// 2. The [Ranking] orders the rest. The best win, and the DCS grants the lease to one of them.
-/// 3. A [Veto] is the only reason why nobody wins.
+/// 1. Members with an [Objection] are removed. In quorum mode, so are those that the [Quorum] does not confirm.
+/// 2. The [Ranking] orders the rest. The best members win, and the DCS grants the lease to one of them.
+/// 3. If nobody wins, the reason is a [Veto].
 public final class Ballot {
 
     /// The outcome of a ballot.
@@ -70,10 +69,11 @@ public final class Ballot {
         this.quorum = new Quorum(rules, all, race.lastLeader());
     }
 
-    /// Returns the ballot of an election. Nobody receives WAL then, and in quorum mode votes can
-    /// show that a member outside `/sync` has every commit.
+    /// Returns the ballot of an election. A member is not excluded for receiving no WAL, because none does without a
+    /// leader. In quorum mode it is not excluded for being outside `/sync`, because votes can show that it has every
+    /// commit.
     ///
-    /// @param answers what each member has reported, also one that does not take part
+    /// @param answers what each member has reported, including members that do not take part
     public static Ballot election(
             Eligibility rules,
             Collection<MemberName> members,
@@ -98,7 +98,7 @@ public final class Ballot {
                 rules, members, answers, waived, new Race(false, rules.view().leaderName(), null));
     }
 
-    /// Returns what speaks against a member, apart from votes; empty for a candidate.
+    /// Returns the reasons why a member may not be promoted, not counting missing votes; empty for a candidate.
     public List<Objection> objections(MemberName name) {
         return Objects.requireNonNull(objections.get(name), "not on the ballot");
     }
@@ -141,7 +141,7 @@ public final class Ballot {
                 : new Winners(names(winners));
     }
 
-    /// Returns the confirmed members that no other precedes.
+    /// Returns the best-ranked members among those that the quorum confirms.
     private List<Contender> best() {
         List<Contender> left =
                 all.stream()
@@ -158,15 +158,15 @@ public final class Ballot {
                 .toList();
     }
 
-    /// Whether a member that is not ready keeps its place in the order.
+    /// Whether the election waits for a member that is not ready yet, so that it keeps its rank.
     private boolean isAwaited(Contender member) {
         return race.overdue()
                 ? !race.abandonsWal() && isFarAhead(member)
                 : member.mayBecomeCandidate();
     }
 
-    /// Whether a member that is not ready has more WAL than a failover may lose. In a standby
-    /// cluster the source has that WAL too.
+    /// Whether a member that is not ready is ahead of every candidate by more than `maximum_lag_on_failover`. This does
+    /// not apply to a standby cluster, whose source has that WAL too.
     private boolean isFarAhead(Contender member) {
         return member.mayBecomeCandidate()
                 && !rules.settings().isStandbyCluster()
@@ -187,9 +187,10 @@ public final class Ballot {
                 .orElse(null);
     }
 
-    /// Nobody waits for the former leader, which may have failed for a reason, unless its further
-    /// WAL may hold commits. With synchronous standbys those are commits that did not wait, and the
-    /// lag limit applies to them. It does not apply to WAL that they are known to have confirmed.
+    /// Whether the better-ranked member is the former leader and is passed over for the other. The former leader may
+    /// fail again, so nobody waits for it unless its additional WAL may contain commits. With synchronous replication
+    /// those can only be commits that did not wait for a standby, and `maximum_lag_on_failover` applies to them. No lag
+    /// is allowed for WAL that the synchronous standbys are known to have confirmed.
     private boolean yieldsTo(Contender ahead, Contender other) {
         boolean sync = rules.isSynchronous();
         boolean former =
@@ -236,7 +237,7 @@ public final class Ballot {
         };
     }
 
-    /// Describes another member from the point of view of one that has responded.
+    /// Describes, for the log, how another member compares with `me`, which must have responded.
     public String standing(MemberName other, MemberName me) {
         return all.stream().anyMatch(c -> c.name().equals(other))
                 ? Standing.of(rules, race, contender(other), contender(me))
@@ -256,7 +257,7 @@ public final class Ballot {
         return some.stream().map(Contender::name).toList();
     }
 
-    /// Returns the veto that the WAL of one member holds against a candidate; null for none.
+    /// Returns the veto against a candidate that follows from another member's WAL on a later timeline; null for none.
     private static @Nullable Blocked vetoOfWal(
             Eligibility rules, Contender holder, Contender candidate) {
         if (!holder.wal().isLaterThan(candidate.wal()) || holder.has(Reason.OTHER_PROMOTION)) {
@@ -288,8 +289,8 @@ public final class Ballot {
                 : null;
     }
 
-    /// The published position says nothing about the lag behind a leader that has only reserved its
-    /// timeline. Waiting makes sense only if that leader could win when it returns.
+    /// Whether the holder has WAL of a timeline that the last leader reserved but never published. The published
+    /// position then says nothing about the lag. Waiting is useful only if that leader could win when it returns.
     private static boolean showsUnpublishedCommits(Eligibility rules, Contender holder) {
         ClusterStatus.Reservation last = rules.view().status().reservation();
         return !rules.isSynchronous()
@@ -299,8 +300,9 @@ public final class Ballot {
                 && !rules.isOutOfFailsafe(last.member());
     }
 
-    /// A member that was promoted without the lease proves nothing. One without a lineage does not
-    /// say whether that is why it cannot be promoted.
+    /// Whether the holder's timeline shows that the DCS is older than the data. A member that was promoted without the
+    /// lease does not show that. Neither does a member that reports `watchdog_failed` and no lineage, because such a
+    /// promotion may be the reason.
     private static boolean showsOutdatedDcs(Eligibility rules, Contender holder) {
         Answered a = holder.answer();
         return !Timelines.isAnnounced(rules.view(), holder.wal().timeline())

@@ -9,13 +9,13 @@ import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.policy.questions.Knowledge;
 import org.jspecify.annotations.Nullable;
 
-/// Compares a local timeline that the DCS does not know with the WAL of the others.
+/// Checks a local timeline that the DCS does not know against the WAL of the other members.
 public final class Branches {
 
     private Branches() {}
 
-    /// Whether the local history extends the one in the DCS. Timeline numbers alone do not show
-    /// this, because a promotion may skip some. A reserved timeline is only not published yet.
+    /// Whether the local timeline history continues past the one in the DCS. Timeline numbers alone do not show this,
+    /// because a promotion may skip some. A reserved timeline is treated as known, although it is not published yet.
     static boolean isUnknownToDcs(Knowledge k) {
         ClusterView view = k.storedView();
         TimelineHistory mine = k.seen().data().history();
@@ -36,7 +36,7 @@ public final class Branches {
     /// Finds another branch that may have acknowledged commits. A peer's WAL past the fork point is
     /// harmless only if an election has abandoned it.
     ///
-    /// @return who has that branch; null if there is none
+    /// @return the member that has that branch, as text for a message; null if there is none
     public static @Nullable String other(Knowledge k) {
         ClusterView view = k.storedView();
         if (!isUnknownToDcs(k)) {

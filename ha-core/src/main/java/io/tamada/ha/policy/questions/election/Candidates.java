@@ -49,8 +49,7 @@ public final class Candidates {
         return peers;
     }
 
-    /// Returns the other members in the record whose addresses are known. They include the current
-    /// members.
+    /// Returns the other members in the cluster record whose addresses are known. They include the current members.
     public static Map<MemberName, Peer> remembered(Knowledge k) {
         Map<MemberName, Peer> peers = new TreeMap<>();
         k.memory()
@@ -77,8 +76,8 @@ public final class Candidates {
         return peers;
     }
 
-    /// Returns the members other than the candidate that may be running as a primary by failsafe
-    /// consent: those in the list that have not noted their stop.
+    /// Returns the members other than the candidate that may be running as a primary by failsafe consent: those in the
+    /// failsafe list that are not marked as stopped.
     public static List<Peer> failsafePeers(ClusterView view, MemberName candidate) {
         FailsafeList list = view.failsafe().value();
         Map<MemberName, Peer> current = members(candidate, view);
@@ -102,8 +101,8 @@ public final class Candidates {
         return eligibility(k, view).needsQuorum();
     }
 
-    /// Returns what a member has reported. The local member reports what it would tell a peer. A
-    /// peer without a member key cannot write to the DCS, whether or not it says so.
+    /// Returns the status that a member has reported. For the local member, this is the status that it would send to a
+    /// peer. A peer without a member key is treated as unable to reach the DCS, even if it does not report that.
     public static PeerAnswer answerOf(Knowledge k, MemberName name) {
         if (name.equals(k.me()) && k.seen().postgres() instanceof LocalPostgres.Standby own) {
             Set<PromotionObstacle> obstacles = Obstacles.of(k.seen(), k.memory());
@@ -160,7 +159,7 @@ public final class Candidates {
                 Set.of(Reason.NO_WAL, Reason.NOT_SYNCHRONOUS));
     }
 
-    /// Returns all other members in the key.
+    /// Returns all other members in the `/sync` key, including its leader.
     public static Set<MemberName> othersInSyncKey(MemberName me, SyncState key) {
         Set<MemberName> others = new TreeSet<>(key.standbys());
         if (key.leader() != null) {

@@ -38,8 +38,8 @@ public record Contender(
         return objections.isEmpty();
     }
 
-    /// Whether nothing speaks against it that may not end by itself: it cannot reach the DCS, or it
-    /// has yet to replay its own WAL.
+    /// Whether all objections to this member are temporary: it cannot reach the DCS, or it is still replaying its local
+    /// WAL.
     boolean mayBecomeCandidate() {
         return objections.stream()
                 .allMatch(o -> o.reason() == Reason.NO_DCS || o.reason() == Reason.REPLAYING);

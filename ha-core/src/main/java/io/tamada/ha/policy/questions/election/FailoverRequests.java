@@ -32,14 +32,15 @@ public final class FailoverRequests {
         return request;
     }
 
-    /// Patroni and earlier releases leave the time in a request that they carry out, and their
-    /// clock may be ahead of the local one.
+    /// Whether the scheduled time is in the future, allowing for clock skew. Patroni and earlier releases keep the time
+    /// in a request while they carry it out, and their clock may be ahead of the local one.
     private static boolean isForLater(Knowledge k, Instant due) {
         boolean longTurns = k.loopWait().compareTo(CLOCKS_DIFFER) > 0;
         return due.isAfter(k.seen().wall().plus(longTurns ? k.loopWait() : CLOCKS_DIFFER));
     }
 
-    /// A request has one ttl without a leader. An operator may make it long after the race began.
+    /// Whether the request has existed for one ttl while there was no leader. The time is measured for the request too,
+    /// because an operator may make it long after the race began.
     public static boolean requestHasHadItsTurn(Knowledge k) {
         RequestState.Pending pending = k.memory().requests().pending();
         return k.raceLasts(k.ttl())

@@ -7,10 +7,11 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.PeerAnswer;
 import java.util.function.Function;
 
-/// What the failsafe list shows about its members, and who may lead without being in it.
+/// Interprets the failsafe list: which of its members may be running as a primary, and which members may become the
+/// leader without being in it.
 public final class FailsafeMembers {
 
-    /// A fragment of the member's URL, which Patroni and earlier releases ignore.
+    /// The URL fragment that marks a member in the list as stopped. Patroni and earlier releases ignore it.
     public static final String STOPPED = "#stopped";
 
     private FailsafeMembers() {}
@@ -33,9 +34,9 @@ public final class FailsafeMembers {
                                 : hasStopped(list, name));
     }
 
-    /// A member outside the failsafe list cannot know whether a primary runs by consent. If it [may
-    /// be needed][#mayJoinUnlisted], it joins once the listed members have had one ttl, if all of
-    /// them respond as standbys.
+    /// Whether a member outside the failsafe list may join the leader race. Such a member cannot know whether a primary
+    /// is running by failsafe consent. If it [may be needed][#mayJoinUnlisted], it joins after the listed members have
+    /// had one ttl to take over, provided that all of them respond as standbys.
     public static boolean joinsUnlisted(
             Eligibility rules,
             MemberName name,

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// commits.
 public final class LivePeers {
 
-    /// Three rounds of requests.
+    /// The longest wait for such members, which allows three rounds of requests.
     private static final Duration WAIT_MAX = Duration.ofSeconds(6);
 
     private static final Set<PostgresState> ABOUT_TO_ANSWER =
@@ -37,9 +37,9 @@ public final class LivePeers {
         return Durations.shorter(WAIT_MAX, k.retryTimeout());
     }
 
-    /// Returns the members that the best responding candidate still waits for. In synchronous mode
-    /// it already has every acknowledged commit, unless the keys are in doubt or it may have lost
-    /// WAL.
+    /// Returns the members that the best responding candidate still waits for. In synchronous mode the candidate
+    /// already has every acknowledged commit and need not wait, unless the DCS may be outdated or the candidate may
+    /// have lost WAL.
     ///
     /// @param rivals members on a timeline that the DCS does not know; they are given time to start
     public static Set<MemberName> awaitedInRace(
@@ -74,9 +74,9 @@ public final class LivePeers {
         return awaited;
     }
 
-    /// Whether this standby ends before WAL that it has published as the leader, or that was
-    /// acknowledged. An election allows that if the position may be inside a record. Only another
-    /// member's WAL shows whether it is, or whether this disk has gone back in time.
+    /// Whether this standby's WAL ends before a position that it published as the leader, or that was acknowledged. An
+    /// election allows that if the position may be inside a WAL record. Only another member's WAL shows whether that is
+    /// the case, or whether this disk was reverted to an earlier state.
     public static boolean mayHaveLostWal(Knowledge k, ClusterView view) {
         ClusterStatus status = view.status();
         Lsn known =
@@ -105,14 +105,15 @@ public final class LivePeers {
         return rivals;
     }
 
-    /// A standby that has just started reports less WAL than it has. One tagged `nofailover` may be
-    /// a delayed standby, which would never catch up.
+    /// Whether the member has reported the real end of its WAL. A standby that has just started reports less WAL than
+    /// it has until it has replayed it. One tagged `nofailover` is not waited for, because it may be a delayed standby
+    /// that never catches up.
     static boolean hasShownAllWal(Knowledge k, MemberName name) {
         return k.answerOf(name) instanceof PeerAnswer.Answered a
                 && (!a.replaying() || a.tags().noFailover());
     }
 
-    /// Returns the keys of the peers that did not respond.
+    /// Returns the member keys of the peers that reported no WAL position.
     public static Stream<MemberStatus> unanswered(
             Knowledge k, ClusterView view, Collection<Peer> peers) {
         return peers.stream()

@@ -14,16 +14,16 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Maintains [ClusterStatus#losslessEnds]. A commit record does not show whether its client got a
-/// response, and the present replication mode says nothing about an earlier failover. Only the
-/// winner of that election knows whether it had every acknowledged commit.
+/// Maintains [ClusterStatus#losslessEnds], which lists the timelines that ended without the loss of an acknowledged
+/// commit. A commit record does not show whether its client got a response, and the current replication mode says
+/// nothing about an earlier failover. Only the winner of each election knows whether it had every acknowledged commit.
 public final class LosslessEnds {
 
     private static final int KEPT_MAX = 6;
 
     private LosslessEnds() {}
 
-    /// Returns what holds once this standby is promoted.
+    /// Returns the entries that are valid once this standby is promoted.
     ///
     /// @param end the end of its WAL
     public static Map<Timeline, Lsn> withPromotion(
@@ -41,7 +41,8 @@ public final class LosslessEnds {
         return ends;
     }
 
-    /// An election guarantees that if all commits have waited. An operator may choose any member.
+    /// Whether this member is known to have every acknowledged commit. An election guarantees that if all commits
+    /// waited for standbys. A manual failover does not, because an operator may choose any member.
     private static boolean hasAllAcknowledged(Knowledge k, ClusterView view) {
         SyncState sync = view.sync().value();
         boolean chosen =
@@ -55,7 +56,8 @@ public final class LosslessEnds {
                 && (confirmedAll || (!chosen && Candidates.quorumActive(k, view)));
     }
 
-    /// Returns the entries that a leader on this timeline keeps. Its own has not ended after all.
+    /// Returns the entries that a leader on this timeline keeps: those of the most recent earlier timelines. An entry
+    /// for its own timeline is dropped, because that timeline continues.
     ///
     /// @param current null if unknown
     public static Map<Timeline, Lsn> before(ClusterStatus status, @Nullable Timeline current) {

@@ -15,13 +15,13 @@ public final class Obstacles {
 
     private Obstacles() {}
 
-    /// Whether the member's key shows neither the tag `nofailover` nor an obstacle.
+    /// Whether the member key shows neither the tag `nofailover` nor an obstacle to promotion.
     public static boolean mayLead(MemberStatus member) {
         return !member.tags().noFailover() && member.extra().obstacles().isEmpty();
     }
 
-    /// Whether the member reports `watchdog_failed`, for which Patroni and earlier releases pass it
-    /// over at once.
+    /// Whether these obstacles are reported as `watchdog_failed`, which makes Patroni and earlier releases skip the
+    /// member immediately.
     public static boolean exclude(Set<PromotionObstacle> obstacles) {
         return obstacles.stream().anyMatch(o -> o != PromotionObstacle.DCS_UNREACHABLE);
     }

@@ -14,14 +14,14 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.port.PostgresTask;
 import org.jspecify.annotations.Nullable;
 
-/// Determines whether the local timeline is the cluster's. A timeline that the DCS lacks means
-/// either that the DCS was restored, or that someone promoted a standby. Only what was observed at
-/// the time tells them apart, so it is stored with the data.
+/// Determines whether the local timeline belongs to the cluster. If the DCS does not know a timeline, either the DCS
+/// was restored from a backup or someone promoted a standby manually. The two cases can be distinguished only when the
+/// timeline begins, so the result is stored with the data.
 public final class Origins {
 
     private Origins() {}
 
-    /// Whether the local timeline is known to have begun under the lease, or to have been adopted.
+    /// Whether the local timeline is known to have begun under the leader lease, or the cluster has adopted it.
     static boolean isAuthorized(Observation seen) {
         TimelineOrigin origin = of(seen);
         return origin != null && origin.authorized();
@@ -33,9 +33,9 @@ public final class Origins {
         return origin != null && !origin.authorized();
     }
 
-    /// Returns what must replace the stored origin; null if it stays. A task may be replacing the
-    /// data, so it defers all but a promotion by hand, whose evidence the next start erases. A
-    /// server in recovery passes through earlier timelines.
+    /// Returns the origin to store; null if the stored one is kept. Nothing is stored while a task runs, because it may
+    /// be replacing the data. The exception is a manual promotion, whose evidence the next start erases. An earlier
+    /// timeline that a server in recovery passes through is not stored either.
     public static @Nullable TimelineOrigin toStore(Observation seen) {
         TimelineOrigin stored = seen.origin();
         TimelineOrigin now = of(seen);
@@ -74,10 +74,11 @@ public final class Origins {
             return new TimelineOrigin(latest, true);
         }
         if (view != null && continuesOwnTimeline(seen, view)) {
-            // It is adopted when it leads. If another member leads first, it is unauthorized.
+            // The origin stays unknown for now. The timeline is adopted if this member becomes the leader, and is
+            // unauthorized if another member does so first.
             return null;
         }
-        // Without an earlier record, another program or release may have held the lease.
+        // If no origin was stored before, Patroni or an earlier release may have held the lease during the promotion.
         boolean proven =
                 view != null
                         && hasWritten(seen)
@@ -85,9 +86,9 @@ public final class Origins {
         return proven ? new TimelineOrigin(latest, false) : null;
     }
 
-    /// Whether the last leader was promoted again, as by an operator during an outage of the DCS.
-    /// Only that member has written the timeline that it left, and no election has been won since,
-    /// so nobody else can have acknowledged a commit.
+    /// Whether this member was the last leader and its server was promoted again, for example by an operator during an
+    /// outage of the DCS. Only this member wrote to the previous timeline, and no election has been won since, so no
+    /// other member can have acknowledged a commit.
     private static boolean continuesOwnTimeline(Observation seen, ClusterView view) {
         ClusterStatus last = view.status();
         MemberName me = seen.me().name();
@@ -101,15 +102,16 @@ public final class Origins {
                 && !leaderWroteElsewhere(view, mine);
     }
 
-    /// Such data has the leader's WAL and stored origin, but still its own control file.
+    /// Whether `pg_rewind` is running or was interrupted. The data then has the leader's WAL and stored origin, but
+    /// still its own control file.
     private static boolean isHalfRewound(Observation seen) {
         return seen.postgres().running() == null
                 && (seen.runs(PostgresTask.Rewind.class)
                         || seen.data().interrupted() == DataFacts.Interrupted.REWIND);
     }
 
-    /// Whether a leader has used the local timeline. A standby cluster uses any that its source
-    /// has.
+    /// Whether a leader has used the local timeline. In a standby cluster this is always true, because the timelines
+    /// come from its source.
     private static boolean isInUse(Observation seen) {
         boolean leads =
                 seen.postgres() instanceof LocalPostgres.Primary
@@ -132,12 +134,14 @@ public final class Origins {
         if (cluster == null
                 || !cluster.equals(seen.postgres().systemId())
                 || (!anotherLeads && view.status().optime().isZero())) {
-            // The DCS says nothing about this data, and a cluster begins with a primary's data.
+            // The DCS knows nothing about this data, so it is accepted if it is that of a primary, from which a new
+            // cluster can start.
             return hasWritten(seen);
         }
         ClusterStatus.Reservation last = view.status().reservation();
         if (last != null && hasWritten(seen) && mine.timeline() >= last.timeline().value()) {
-            // PostgreSQL passes over the reserved number if the archive has it.
+            // The number may be higher than the reserved one, because PostgreSQL skips a number that the archive
+            // already has.
             return last.member().equals(seen.me().name());
         }
         MemberStatus leader = anotherLeads ? view.leaderMember() : null;

@@ -7,9 +7,9 @@ import io.tamada.ha.model.SyncState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the votes of a [Ballot] in quorum mode. A vote says that the voter has no acknowledged
-/// commit that the candidate lacks. Every commit is on one of any `quorum + 1` members of `/sync`,
-/// so a candidate needs that many votes, including its own.
+/// Counts the votes of a [Ballot] in quorum mode. A member votes for a candidate if it has no acknowledged commit that
+/// the candidate lacks. Any `quorum + 1` members of `/sync` include one that has a given commit, so a candidate needs
+/// that many votes, including its own.
 ///
 /// @param lastLeader the last holder of the leader key; null if unknown
 record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastLeader) {
@@ -23,7 +23,7 @@ record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastL
         return !rules.needsQuorum() || votes(candidate) > sync().quorum() || ledLast(candidate);
     }
 
-    /// Returns the reason for a candidate that is not confirmed.
+    /// Returns the message that explains how many votes a candidate lacks.
     String shortfall(Contender candidate) {
         int own = sync().includes(candidate.name()) ? 1 : 0;
         return "only %d of %d required voters confirm"
@@ -46,8 +46,9 @@ record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastL
                 .count();
     }
 
-    /// The last leader has all of its own commits, and needs no votes while nobody has more. If
-    /// another member held the key before it could rewrite `/sync`, that one may have committed.
+    /// Whether the candidate is the last leader and no member has more WAL. It has all of its own commits, so it then
+    /// needs no votes. This does not apply if another member has held the leader key since, because that member may
+    /// have accepted commits before it could rewrite `/sync`.
     boolean ledLast(Contender candidate) {
         return sync().isLeader(candidate.name())
                 && (lastLeader == null || lastLeader.equals(candidate.name()))
@@ -69,9 +70,9 @@ record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastL
         return switch (member.wal().relationTo(candidate.wal())) {
             case CONTAINED -> false;
             case EXTENDS -> true;
-            // The election that began the candidate's timeline found every commit acknowledged
-            // until then, and a member on an earlier branch has confirmed none since. A candidate
-            // outside `/sync` needs direct proof.
+            // The election that began the candidate's timeline found every commit acknowledged until then, and a member
+            // on an earlier branch has confirmed none since. This argument does not hold for a candidate outside
+            // `/sync`, which must have the voter's WAL.
             case FORKED, SAME_NUMBER_OTHER_PROMOTION ->
                     !(candidate.wal().isLaterThan(member.wal())
                             && sync().includes(candidate.name())

@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The circumstances of an election.
 ///
-/// @param overdue whether it has lasted one ttl, which ends every preference
-/// @param abandonsWal whether the longer wait for a member that is far ahead has ended too
+/// @param overdue whether the election has lasted one ttl, after which the requested candidate, site and priority are
+///     ignored
+/// @param abandonsWal whether the longer wait for a member with much more WAL has ended too
 /// @param lastLeader the last holder of the leader key; null if unknown
 /// @param request the switchover or failover that is due; null for none
 public record Race(
@@ -16,7 +17,7 @@ public record Race(
         @Nullable MemberName lastLeader,
         @Nullable FailoverRequest request) {
 
-    /// Creates a race in which no wait has ended, or every wait has.
+    /// Creates a race in which `over` is the value of both `overdue` and `abandonsWal`.
     public Race(boolean over, @Nullable MemberName lastLeader, @Nullable FailoverRequest request) {
         this(over, over, lastLeader, request);
     }

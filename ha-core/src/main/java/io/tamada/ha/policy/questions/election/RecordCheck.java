@@ -31,11 +31,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the DCS and the local data against the [ClusterRecord]. A [Ballot] is only as right as
-/// its input, and a DCS or a disk that has gone back in time looks like a current one.
+/// Checks the DCS and the local data against the [ClusterRecord], the latest state of the cluster that this member
+/// knows. A [Ballot] cannot detect that the DCS or a disk was restored from a backup, because the restored state looks
+/// current.
 public final class RecordCheck {
 
-    /// How often a member asks again while nothing speaks against its DCS.
+    /// How often a member requests the records of its peers while its DCS does not appear outdated.
     private static final Duration ASK_AGAIN = Duration.ofSeconds(5);
 
     private RecordCheck() {}
@@ -44,8 +45,8 @@ public final class RecordCheck {
         return k.memory().cluster().known();
     }
 
-    /// Whether the record is used. A standby cluster has its primary elsewhere, and a paused
-    /// cluster holds no election.
+    /// Whether the record is checked. It is not checked in a standby cluster, whose primary is elsewhere, or in a
+    /// paused cluster, which holds no election.
     public static boolean applies(Knowledge k) {
         return !k.standbyCluster() && !k.paused();
     }
@@ -57,20 +58,21 @@ public final class RecordCheck {
         return names;
     }
 
-    // ---- the DCS
+    // ---- checking the DCS
 
     /// Whether the DCS is older than the record or the data, or is empty.
     public static boolean isOutdated(Knowledge k) {
         return forgetsLeader(k) || Branches.isUnknownToDcs(k);
     }
 
-    /// Whether this member remembers a leader, or a state of one, that the DCS does not show.
+    /// Whether this member remembers a leader that the DCS does not show, or a later state of that leader.
     public static boolean forgetsLeader(Knowledge k) {
         return record(k).contradicts(k.storedView()) || lastUpstream(k) != null;
     }
 
-    /// Returns the view for an election. The lists of an outdated DCS do not show who has the
-    /// latest commits, so all members are compared, and measured against the recorded position.
+    /// Returns the view to use for an election. If the DCS is outdated, its `/sync` and `/failsafe` keys do not show
+    /// who has the latest commits. They are then left out, so that all members are compared, and lag is measured from
+    /// the recorded position.
     public static ClusterView trusted(Knowledge k) {
         ClusterView view = k.storedView();
         ClusterRecord.Progress known = record(k).progress();
@@ -99,10 +101,10 @@ public final class RecordCheck {
                 .build();
     }
 
-    // ---- whom to ask
+    // ---- requesting the records of other members
 
-    /// Returns the members whose records this one needs now. In an ordinary failover there are
-    /// none: it has followed the leader, and has not lost the DCS since.
+    /// Returns the members whose records must be requested now. In an ordinary failover there are none, because this
+    /// member has followed the leader and has reached the DCS ever since.
     public static Collection<Peer> toAsk(Knowledge k) {
         ClusterState cluster = k.memory().cluster();
         Long live = cluster.leaderSeenNanos();
@@ -122,9 +124,9 @@ public final class RecordCheck {
                 .toList();
     }
 
-    /// Hosts do not all start at the same instant, and any one may never return. A member whose
-    /// address is unknown can be found only through the DCS, so time without the DCS does not
-    /// count.
+    /// Whether an agent that has just started has waited long enough for the other members. The wait is needed because
+    /// hosts start at different times, and limited because a host may never return. If a member's address is unknown,
+    /// it can be found only through the DCS, so the wait starts when the DCS is reachable.
     private static boolean hasWaited(Knowledge k) {
         boolean isConfirmed = ledLast(k) && !forgetsLeader(k);
         Long since =
@@ -144,10 +146,10 @@ public final class RecordCheck {
                 && !k.seen().facts().copied();
     }
 
-    // ---- whom to wait for
+    // ---- waiting for other members
 
-    /// Returns the members that have not shown their records, while an agent that has seen no live
-    /// leader still waits for them.
+    /// Returns the members that have not sent their records, for as long as an agent that has seen no live leader waits
+    /// for them.
     public static Set<MemberName> stillStarting(Knowledge k) {
         if (!applies(k)
                 || !k.storedView().isLeaderless()
@@ -175,8 +177,8 @@ public final class RecordCheck {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// Whether a running agent has lost its keys and half of the members at once, as on a host that
-    /// is cut off together with a DCS server that has lost its data.
+    /// Whether the DCS has become empty while this agent was running, and at least half of the members are unreachable.
+    /// This happens on a host that is partitioned off together with a DCS node that has lost its data.
     public static boolean mayBeCutOff(Knowledge k) {
         ClusterView before = k.memory().cluster().lastHealthy();
         if (before == null || !isEmpty(k.storedView())) {
@@ -191,7 +193,7 @@ public final class RecordCheck {
         return 2 * lost > others.size();
     }
 
-    /// An agent that responds is reachable, whatever the state of its PostgreSQL.
+    /// Whether the member's agent responded, regardless of the state of its PostgreSQL.
     private static boolean hasResponded(Knowledge k, MemberName name) {
         PeerAnswer answer = k.answerOf(name);
         return answer instanceof Answered
@@ -226,7 +228,8 @@ public final class RecordCheck {
         return !lacksAcknowledgedWal(k) && canDoWithout(k, unheard) ? Set.of() : unheard;
     }
 
-    /// A ballot without `/sync` passes over a member that is a little ahead and cannot be promoted.
+    /// Whether the member is ahead on the same timeline and may have confirmed synchronous commits. This needs a
+    /// separate check, because a ballot without `/sync` skips a member that is slightly ahead and cannot be promoted.
     private static boolean mayHaveMoreCommits(Knowledge k, MemberName name) {
         return wasSynchronous(k)
                 && k.seen().postgres() instanceof LocalPostgres.Standby own
@@ -236,14 +239,15 @@ public final class RecordCheck {
                 && other.position().isAfter(own.position());
     }
 
-    /// A tag shows nothing about the past.
+    /// Whether the member may have been a synchronous standby. Its current `nosync` tag does not rule that out.
     private static boolean mayHaveConfirmed(Knowledge k, MemberName name) {
         return record(k).sync().includes(name)
                 || k.storedView().sync().value().includes(name)
                 || lacksAcknowledgedWal(k);
     }
 
-    /// The settings may come from an outdated DCS too.
+    /// Whether replication may have been synchronous. The record is checked too, because the settings may come from an
+    /// outdated DCS.
     private static boolean wasSynchronous(Knowledge k) {
         return k.seen().settings().replication().isSynchronous() || record(k).sync().isActive();
     }
@@ -276,13 +280,13 @@ public final class RecordCheck {
         if (!isEmpty(view) || cluster.lastHealthy() != null) {
             return !promised && !Candidates.eligibility(k, view).isOutOfFailsafe(k.me());
         }
-        // An operator has started this agent with an empty DCS, to go on with what is left. If the
-        // cluster has had a leader in another DCS since, a third member may have succeeded it.
+        // An operator has started this agent with an empty DCS, to continue with the remaining members. If the cluster
+        // has had a leader in another DCS since then, a third member may have succeeded that leader.
         if (cluster.leaderSeenNanos() != null && unheard.size() > 1) {
             return false;
         }
-        // The leader may have changed `/sync` after it was recorded. In strict mode each of its
-        // commits is on some other member all the same.
+        // The leader may have changed `/sync` after it was recorded. In strict mode each of its commits is still on at
+        // least one other member.
         return !promised
                 || (sync.leader() != null && !unheard.contains(sync.leader()))
                 || (unheard.size() == 1 && k.seen().settings().replication().isStrict());
@@ -292,19 +296,19 @@ public final class RecordCheck {
         return Stream.concat(Stream.ofNullable(sync.leader()), sync.standbys().stream());
     }
 
-    /// A member without data has no commits, and cannot get any until there is a leader. It is
-    /// asked, because its key may come from the backup, and is given two ttls to get its volume
-    /// back.
+    /// Whether the member responds that it has no data. Such a member has no commits, and cannot get any until there is
+    /// a leader. Its member key is not used, because that may come from the backup of the DCS. The member is given two
+    /// ttls to get its volume back.
     private static boolean hasNoData(Knowledge k, MemberName name) {
         return k.answerOf(name) instanceof PeerAnswer.Silent silent
                 && silent.withoutData()
                 && k.raceLasts(k.ttl().multipliedBy(2));
     }
 
-    // ---- what the data remembers
+    // ---- what the local data directory shows
 
-    /// Returns the upstream that the data of a standby names, if its DCS knows of no leader. That
-    /// server is asked itself, because it may run without an agent.
+    /// Returns the upstream in a standby's recovery configuration if the DCS has no trace of a leader; otherwise null.
+    /// That server is queried directly, because it may be running without an agent.
     public static Upstream.@Nullable Member lastUpstream(Knowledge k) {
         boolean standby =
                 !(k.seen().postgres() instanceof LocalPostgres.Stopped stopped)
@@ -319,8 +323,9 @@ public final class RecordCheck {
                 : null;
     }
 
-    /// Data on a new address has forgotten the members' addresses. It may be a copy, which would
-    /// take the original's slot on that upstream and confirm commits in its name.
+    /// Whether the local data may belong to a member of the upstream's cluster. A member whose address has changed has
+    /// dropped the other members' addresses from its record. Its data may be a copy, which would take the original's
+    /// slot on that upstream and confirm commits in its name.
     private static boolean mayBeMember(ClusterRecord own, Upstream.Member upstream) {
         return own.progress().timeline() == 0
                 || own.members().values().stream()
@@ -331,8 +336,9 @@ public final class RecordCheck {
         return (connUrl + "/").startsWith(upstream.connUrl() + "/");
     }
 
-    /// Whether that server is a primary or relays the WAL of one. One that is idle in this DCS is
-    /// neither: two standbys may name each other, and would wait for each other for ever.
+    /// Whether the upstream is a primary or streams from one. An upstream whose member key in this DCS shows that it is
+    /// not streaming is excluded: two standbys may name each other as their upstream, and would wait for each other
+    /// forever.
     public static boolean servesElsewhere(Knowledge k, Upstream.Member upstream) {
         return k.outcome(Rule.ASK_UPSTREAM) instanceof Outcome.OfUpstream(boolean inService)
                 && inService
@@ -344,8 +350,8 @@ public final class RecordCheck {
                 .filter(member -> isAddressOf(upstream, member.connUrl()));
     }
 
-    /// Returns the members without a key that a standby without a record knows of. It keeps a slot
-    /// for each, its upstream included, unless slots are off.
+    /// Returns the members without a member key that a standby without a cluster record can infer from its data. It has
+    /// a physical slot for each member, including its upstream, unless slots are disabled.
     private static Set<MemberName> knownFromData(Knowledge k) {
         Upstream.Member upstream = lastUpstream(k);
         LocalPostgres.Server server = k.seen().postgres().running();
@@ -366,11 +372,11 @@ public final class RecordCheck {
                 : slots.stream().map(MemberName::of).collect(Collectors.toSet());
     }
 
-    // ---- the disk
+    // ---- checking the local WAL
 
-    /// Returns a position that the local primary's timeline is known to have reached, although its
-    /// WAL ends earlier; null if there is none, or if that WAL has not been read. A primary sends
-    /// and publishes only what it has flushed.
+    /// Detects WAL that has been lost from the local disk. Returns a position past the end of the local WAL that this
+    /// primary is known to have reached on its timeline; null if there is none, or if the end has not been read. A
+    /// primary sends and publishes only what it has flushed.
     public static @Nullable Lsn lostFromDisk(Knowledge k) {
         if (!(k.outcome(Rule.READ_WAL_END) instanceof Outcome.OfWalEnd(Lsn end)) || end == null) {
             return null;

@@ -20,8 +20,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Rules that give every promotion its own timeline number, and tell from the DCS which timelines
-/// are the cluster's.
+/// Gives every promotion its own timeline number, and determines from the DCS which timelines belong to the cluster.
 ///
 /// The lease holder reserves the number in `/status` before it is promoted. A higher number
 /// therefore means a later election, even if a leader was lost before it published anything else.
@@ -60,9 +59,9 @@ public final class Timelines {
         return WalHistory.of(lineage, end).relationTo(WalHistory.of(ofLeader(view), null));
     }
 
-    /// Whether the leader's lineage proves that it has all WAL of this standby. That saves two
-    /// logins to the leader, which commits may be waiting for. On the leader's own timeline, the
-    /// same promotion is the proof.
+    /// Whether the leader's lineage proves that the leader has all WAL of this standby. That saves two connections to
+    /// the leader, during which commits may be waiting. If both are on the same timeline, it is sufficient that the
+    /// timeline comes from the same promotion.
     public static boolean isOnLeadersBranch(
             ClusterView view, Lineage mine, LocalPostgres.Standby standby) {
         if (!mine.isKnown()

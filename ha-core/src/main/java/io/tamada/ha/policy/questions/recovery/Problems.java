@@ -40,7 +40,7 @@ public final class Problems {
     private static final AlarmCode HOST_FAULT =
             AlarmCode.critical("host_fault", "The host keeps the agent from working");
 
-    /// A program is often slow for a moment, as after a crash.
+    /// How long a host fault must last to be reported. Programs are often slow for a moment, for example after a crash.
     private static final Duration LASTING = Duration.ofSeconds(10);
 
     /// If WAL is missing again this soon, another reinitialization would not help.
@@ -116,7 +116,8 @@ public final class Problems {
                 : ofControlFile(seen);
     }
 
-    /// A task or an upgrade may be replacing the file.
+    /// Returns the alarm for a damaged control file; null if there is none. No alarm is raised during a task or an
+    /// upgrade, which may be replacing the file.
     private static @Nullable Finding ofControlFile(Observation seen) {
         boolean damaged =
                 seen.postgres() instanceof LocalPostgres.Stopped stopped
@@ -146,7 +147,7 @@ public final class Problems {
                         : mayCloneForWal(seen, clonedNanos)
                                 ? "wait for the agent to reinitialize this member automatically"
                                 : "reinitialize this member with: " + Replacement.command(seen);
-        // Another restore of the same backup would lack the same WAL.
+        // The archive is suggested first, because another restore of the same backup would lack the same WAL.
         String archive =
                 missing.archive()
                         ? "check that restore_command can fetch this WAL"
@@ -240,8 +241,8 @@ public final class Problems {
                 "the data has diverged from the leader's" + detail, Replacement.ofDiverged(seen));
     }
 
-    /// A failover never returns to an earlier timeline, so the leader may be the member that is
-    /// wrong.
+    /// Whether the local timeline is later than the leader's. A failover never returns to an earlier timeline, so it
+    /// may be the leader whose data is outdated.
     public static boolean isOnLaterTimeline(Observation seen) {
         MemberStatus leader = seen.viewOrEmpty().leaderMember();
         return leader != null
@@ -284,7 +285,7 @@ public final class Problems {
         return seen.me().removeDataOnRewindFailure() || seen.me().removeDataOnDivergedTimelines();
     }
 
-    /// Returns the alarm; null unless the fault lasts or has made a start fail.
+    /// Returns the alarm for a host fault; null unless the fault persists or has made a start fail.
     private static @Nullable Finding ofHost(Observation seen) {
         HostFault fault = seen.hostFault();
         boolean startFailed =

@@ -3,8 +3,8 @@ package io.tamada.ha.policy.questions.recovery;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.Observation;
 
-/// The advice to replace this member's data. It is given only for data that is known to be
-/// unusable, and says so if no other member is known to have its commits.
+/// Builds the advice to reinitialize this member. The advice is given only for data that is known to be unusable, and
+/// includes a warning if no other member is known to have its commits.
 final class Replacement {
     private Replacement() {}
 
@@ -12,13 +12,13 @@ final class Replacement {
         return "tamadactl reinit CLUSTER " + Values.shellWord(seen.me().name().value());
     }
 
-    /// For data with WAL that the leader lacks.
+    /// Returns the advice for data with WAL that the leader lacks.
     static String ofDiverged(Observation seen) {
         return "it may have commits that no other member has: save them or copy the data directory, and only then run: "
                 + command(seen);
     }
 
-    /// For data that cannot be started, and of which it is unknown where its WAL ends.
+    /// Returns the advice for data that cannot be started, and whose end of WAL is unknown.
     static String ofDamaged(Observation seen) {
         return seen.viewOrEmpty().isLeaderless()
                         || seen.viewOrEmpty().leader().isHeldBy(seen.me().name())

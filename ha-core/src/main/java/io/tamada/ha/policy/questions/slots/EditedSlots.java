@@ -23,7 +23,8 @@ public final class EditedSlots {
 
     private EditedSlots() {}
 
-    /// Returns the permanent slots, with each logical slot of this server defined as what it is.
+    /// Returns the permanent slots. Where a logical slot on this server differs from its definition, the slot's actual
+    /// database and plugin are used.
     static Map<String, SlotDefinition> inForce(Observation seen) {
         Map<String, SlotDefinition> all = new LinkedHashMap<>(seen.settings().permanentSlots());
         all.putAll(differing(seen));

@@ -69,7 +69,8 @@ public final class LostSlots {
                         Values.bool(settings.document().at(key, name, OPTION)).orElse(false));
     }
 
-    /// Adds the logical slots that exist or have existed, but have no position to copy.
+    /// Sets position 0 in `positions` for the logical slots that exist or have existed, but have no position that a
+    /// standby could copy.
     public static void mark(
             Knowledge k,
             ClusterView view,

@@ -19,12 +19,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a standby may be offered for reads. A server that answers queries need not
-/// follow the leader: it may show rows that the cluster has lost, and its WAL position may belong
-/// to another history.
+/// Decides whether a standby may receive read traffic. A server can answer queries without following the leader. It may
+/// then show rows that the cluster has lost, and its WAL position may belong to another timeline history.
 ///
-/// The absence of a leader or of the DCS ends no reason. It gives one only to a former primary,
-/// which is the member that a failover leaves behind.
+/// An unfit standby stays unfit while there is no leader or the DCS is unreachable. Their absence makes only a former
+/// primary unfit, because a failover may have happened without it.
 public final class ReadFitness {
 
     private ReadFitness() {}
@@ -45,7 +44,8 @@ public final class ReadFitness {
                 || (view != null && mayHaveDiverged(seen, memory.rewind(), view, standby));
     }
 
-    /// In an outage of the whole DCS, the other members stream from the former primary again.
+    /// Whether another member may have replaced this former primary. If the DCS is down for all members, they stream
+    /// from the former primary again, which shows that no failover has happened.
     ///
     /// @param last null if this agent has never read the DCS
     private static boolean mayBeDeposed(
@@ -73,8 +73,8 @@ public final class ReadFitness {
         return cluster != null && !cluster.equals(standby.systemId());
     }
 
-    /// Judges by the history in the DCS until a comparison has a result. That needs a leader that
-    /// responds, so it can take long.
+    /// Whether the history in the DCS suggests that the standby has diverged. This is used until a comparison with the
+    /// leader has a result, which can take long because the leader must respond.
     private static boolean mayHaveDiverged(
             Observation seen, RewindState rewind, ClusterView view, LocalPostgres.Standby standby) {
         boolean compared =
@@ -94,7 +94,8 @@ public final class ReadFitness {
                 : relation == WalHistory.Relation.SAME_NUMBER_OTHER_PROMOTION;
     }
 
-    /// Patroni publishes no lineage.
+    /// Returns the cluster's timeline history: the leader's lineage, or `/history` for a Patroni leader, which
+    /// publishes no lineage.
     private static WalHistory history(ClusterView view) {
         MemberStatus leader = view.leaderMember();
         Lineage lineage = leader != null ? leader.lineage() : view.status().lineage();

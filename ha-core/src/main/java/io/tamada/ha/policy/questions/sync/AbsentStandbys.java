@@ -17,11 +17,11 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Tells a standby that is lost from one that is only late.
+/// Distinguishes a synchronous standby that has failed from one that is only slow to reconnect.
 ///
-/// A primary that stops waiting for a standby acknowledges commits alone, and no member can replace
-/// it. A missing stream does not justify that, because every promotion and restart ends all
-/// streams. Neither does a missing member key, because an outage of the DCS ends all keys.
+/// A primary that stops waiting for its standbys acknowledges commits alone, and no member can then replace it. A
+/// missing stream does not justify that, because every promotion and restart ends all streams. Neither does a missing
+/// member key, because all keys expire during an outage of the DCS.
 public final class AbsentStandbys {
 
     /// How long commits wait for a standby that is alive but does not stream.
@@ -42,8 +42,8 @@ public final class AbsentStandbys {
                 && k.memory().replication().streams().acknowledges(name.value());
     }
 
-    /// Returns the expected members without which commits would wait for fewer standbys than they
-    /// do now, or for fewer that may be promoted.
+    /// Returns the members that are about to connect and that commits should keep waiting for. Without them, commits
+    /// would wait for fewer standbys than they do now, or for fewer that may be promoted.
     ///
     /// @param needed how many standbys commits wait for
     public static Set<MemberName> worthWaitingFor(
@@ -56,8 +56,9 @@ public final class AbsentStandbys {
         return expected;
     }
 
-    /// Returns the running members that should become synchronous as soon as they have caught up,
-    /// because too few of the active ones may be promoted. No key of the DCS announces that moment.
+    /// Returns the running members that should become synchronous as soon as they have caught up, because too few of
+    /// the active ones may be promoted. The leader must poll for that, because no key in the DCS changes when they
+    /// catch up.
     public static Set<MemberName> returning(
             Knowledge k, ClusterView view, Set<MemberName> active, int wanted) {
         Set<MemberName> returning = new TreeSet<>();
@@ -87,7 +88,7 @@ public final class AbsentStandbys {
 
     /// Returns the members that are about to stream from this one, and could then be synchronous.
     ///
-    /// @param active those that are already
+    /// @param active the standbys that are already chosen to be synchronous
     public static Set<MemberName> expected(Knowledge k, ClusterView view, Set<MemberName> active) {
         Set<MemberName> expected = new TreeSet<>(view.members().keySet());
         expected.addAll(Candidates.othersInSyncKey(k.me(), view.sync().value()));
@@ -130,7 +131,8 @@ public final class AbsentStandbys {
         return !answer.obstacles().contains(PromotionObstacle.STORAGE);
     }
 
-    /// The key of a lost host still says that it streams.
+    /// Whether a member whose stream has ended is still alive. The member key of a failed host still says that it
+    /// streams, so the member must have connected again or updated its key.
     private static boolean hasOutlivedStream(Knowledge k, MemberStatus member) {
         return member.isRunning()
                 && (isConnected(k, member.name())
@@ -138,8 +140,9 @@ public final class AbsentStandbys {
                                 && !"streaming".equals(member.replicationState())));
     }
 
-    /// A former leader may not have reported its demotion yet. Where member keys do not expire,
-    /// that of a lost leader looks the same, unless it has just handed over.
+    /// Whether the member runs as a standby or is about to. A former leader may not have reported its demotion yet. If
+    /// member keys do not expire, the key of a failed leader looks the same, so it is trusted only right after a
+    /// switchover.
     private static boolean isAboutToRun(Knowledge k, MemberStatus member) {
         if (!member.isRunning()) {
             // A stopped member publishes a timeline only if nothing keeps it from starting.

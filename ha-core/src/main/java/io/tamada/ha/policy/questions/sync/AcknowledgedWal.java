@@ -21,7 +21,8 @@ public final class AcknowledgedWal {
 
     private AcknowledgedWal() {}
 
-    /// Returns the end of that WAL; null if commits may not wait.
+    /// Returns the end of the WAL that may contain acknowledged commits; null if some commits may not wait for
+    /// standbys.
     public static @Nullable Lsn end(Knowledge k, ClusterView view, LocalPostgres.Primary p) {
         SyncNames names = SyncNames.parse(p.synchronousStandbyNames());
         if (!k.seen().settings().replication().isSynchronous()
@@ -42,8 +43,8 @@ public final class AcknowledgedWal {
         return earlier(Lsn.max(now, published(k, view.status())), p.position());
     }
 
-    /// Standbys disconnect, and commits may not always have waited, so the result never goes back.
-    /// Of a predecessor's WAL only the part counts that this timeline continues.
+    /// Returns the previously published position, which is a lower limit because standbys disconnect and commits may
+    /// not always have waited. A previous leader's position is capped at the point where this timeline forks from it.
     private static Lsn published(Knowledge k, ClusterStatus status) {
         Lsn end = Objects.requireNonNullElse(status.acknowledged(), status.optime());
         var own = k.seen().data().lineage();

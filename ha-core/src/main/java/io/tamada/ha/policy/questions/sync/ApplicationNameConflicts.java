@@ -43,7 +43,8 @@ public final class ApplicationNameConflicts {
         for (MemberName name : names(view)) {
             long senders = senders(seen, name);
             Long last = senders > 1 ? Long.valueOf(seen.now()) : before.duplicateAt().get(name);
-            // Without slots, only the member key distinguishes the two, and it may be one ttl old.
+            // Without slots, only the member key shows whether the remaining sender is the member, and that key may be
+            // one ttl old.
             boolean counts = senders > 1 || (senders > 0 && !seen.settings().useSlots());
             if (last != null
                     && counts
@@ -66,15 +67,16 @@ public final class ApplicationNameConflicts {
         return found;
     }
 
-    /// One probe can see a new sender before its slot is active, which is no reason for an alarm.
+    /// Returns the names whose conflict has lasted long enough for an alarm. A single probe can see a new sender before
+    /// its slot is active.
     private static Set<MemberName> lasting(Observation seen, SenderMemory memory) {
         Set<MemberName> found = new TreeSet<>(memory.duplicateAt().keySet());
         long grace = GRACE.plus(seen.settings().timings().loopWait()).toNanos();
         Streams streams = seen.memory().replication().streams();
         memory.deniedSince()
                 .forEach((name, since) -> {
-                    // A host that is lost before it reports its stream leaves a sender too, which
-                    // holds the slot and confirms nothing.
+                    // A host that fails before it reports its stream also leaves a sender, but that one holds the slot
+                    // and confirms nothing.
                     boolean other = streams.acknowledges(name.value()) || isSlotIdle(seen, name);
                     if (other && seen.now() - since >= grace) {
                         found.add(name);
@@ -117,7 +119,8 @@ public final class ApplicationNameConflicts {
         return names;
     }
 
-    /// Includes senders in `catchup` state, which may confirm commits before the next probe.
+    /// Counts the WAL senders with the member's name. This includes senders in `catchup` state, which may confirm
+    /// commits before the next probe.
     private static long senders(Observation seen, MemberName name) {
         if (!(seen.postgres() instanceof LocalPostgres.Primary p)
                 || name.equals(seen.me().name())) {
@@ -135,7 +138,8 @@ public final class ApplicationNameConflicts {
         return seen.settings().useSlots() && slot != null && !slot.active();
     }
 
-    /// Patroni before 3.0.3 publishes no replication state at all.
+    /// Whether the member key says that the member is not streaming. Patroni before 3.0.3 publishes no replication
+    /// state, so a missing state means nothing for a Patroni member.
     private static boolean deniesStreaming(@Nullable MemberStatus member) {
         return member != null
                 && !"streaming".equals(member.replicationState())

@@ -55,8 +55,8 @@ public record QuorumSteps(
         return steps.isEmpty() ? atRest() : await();
     }
 
-    /// Adds standbys before the absent ones leave. In the other order, commits would wait for fewer
-    /// standbys in between, or for none.
+    /// Adds new standbys before the absent ones are removed. In the other order, commits would wait for fewer standbys
+    /// in between, or for none.
     private @Nullable SyncStep widen() {
         SortedSet<MemberName> all = running.members();
         long present = all.stream().filter(candidates.active()::contains).count();
@@ -74,7 +74,7 @@ public record QuorumSteps(
         return possible(new QuorumPlanner.Step.Names(number, all));
     }
 
-    /// The plan has no more steps.
+    /// Returns the step for when the plan is empty.
     private SyncStep atRest() {
         int active = candidates.active().size();
         boolean nobody = active == 0 && key.standbys().isEmpty();
@@ -108,14 +108,15 @@ public record QuorumSteps(
         };
     }
 
-    /// Commits from before the last change of the setting were acknowledged under different rules.
-    /// Until the standbys have confirmed, the quorum must be large enough to cover those commits
-    /// too.
+    /// Returns a safe write of the `/sync` key toward the wanted state; null if there is none. Commits from before the
+    /// last change of the setting were acknowledged under different rules. Until the standbys have confirmed, the
+    /// quorum must be large enough to cover those commits too.
     private @Nullable SyncStep keyThatCovers(SyncState wanted) {
         int least =
                 QuorumPlanner.leastQuorum(me, key, wanted.standbys(), candidates.memory().ready());
         int quorum = Math.max(wanted.quorum(), least);
-        // A quorum that is larger than it will be in the end makes an election need more survivors.
+        // Avoid a temporary quorum that is larger than the final one, because an election would need more surviving
+        // members.
         int size = wanted.standbys().size();
         int number = Math.min(mode.wanted(), candidates.active().size());
         int enough = size - Math.min(Math.min(number, size), key.standbys().size() - key.quorum());

@@ -45,8 +45,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         List<StandbyRow> rows = new ArrayList<>(stalls.ordered(eligible(k, view, p)));
         rows.sort(Comparator.comparing(row -> !isNextLeader(k, row)));
         List<StandbyRow> unreported = unreported(k, view, p);
-        // A quorum takes further standbys only if they can be promoted. The fastest ones
-        // acknowledge, so it takes none from outside the preferred sites.
+        // A quorum includes more standbys than wanted only if they can be promoted. Any of them may acknowledge a
+        // commit, so the additional ones must also be in a preferred site.
 
         Set<MemberName> active = new TreeSet<>();
         if (k.memory().agent().keysMayReturn(k.seen())) {
@@ -79,8 +79,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         return new SyncCandidates(active, confirmed, memory);
     }
 
-    /// The candidate of a switchover comes first, unless commits would then wait for it to catch
-    /// up.
+    /// Whether this standby is the candidate of a switchover and has caught up. It is then chosen first; before that,
+    /// commits would wait for it.
     private static boolean isNextLeader(Knowledge k, StandbyRow row) {
         RequestState.Pending pending = k.memory().requests().pending();
         RequestState.Joining joining = pending == null ? null : pending.joining();
@@ -129,8 +129,9 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         return sorted(rows);
     }
 
-    /// Such a standby connects until its agent detaches it, and is `streaming` for a moment each
-    /// time. Only a member with a lineage is known to publish its timeline and position together.
+    /// Whether the member has diverged from this primary. Such a standby keeps connecting until its agent removes the
+    /// upstream, and is `streaming` for a moment each time. Only a member that publishes a lineage is known to publish
+    /// its timeline and position together.
     private static boolean hasDiverged(LocalPostgres.Primary p, MemberStatus member) {
         Lsn end = member.replayed() != null ? member.replayed() : member.position();
         return end != null
@@ -169,7 +170,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         return rows;
     }
 
-    /// A member leaves this primary for its `replicatefrom` member, if that one receives its WAL.
+    /// Whether the standby is about to switch from this primary to its `replicatefrom` member, which it does once that
+    /// member receives this primary's WAL.
     private static boolean isAboutToLeave(
             ClusterView view, StandbyRow row, Set<MemberName> streaming) {
         MemberName relay = Upstreams.preferred(view, row.name(), row.tags());
@@ -186,8 +188,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         };
     }
 
-    /// Current synchronous standbys come first unless others have a higher priority. Members that
-    /// cannot be promoted come last.
+    /// Sorts the standbys, best first. Current synchronous standbys come first unless others have a higher priority.
+    /// Members that cannot be promoted come last.
     private static List<StandbyRow> sorted(Map<MemberName, StandbyRow> rows) {
         Comparator<StandbyRow> best =
                 Comparator.comparingInt((StandbyRow row) -> row.tags().syncPriority())
@@ -202,8 +204,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
                 .toList();
     }
 
-    /// Lag is measured against the most advanced standby, or against the primary if there is only
-    /// one.
+    /// Removes the standbys that lag by more than `maximum_lag_on_syncnode`. Lag is measured against the most advanced
+    /// standby, or against the primary if there is only one.
     private static List<StandbyRow> withinLag(
             Knowledge k, LocalPostgres.Primary p, List<StandbyRow> rows) {
         long limit = k.seen().settings().maximumLagOnSyncnode();
@@ -217,8 +219,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
 
     // ---- confirmations
 
-    /// A standby is ready once it has all WAL that existed when the setting last changed. Every
-    /// later commit was acknowledged under the current setting.
+    /// Updates the set of ready standbys. A standby is ready once it has all WAL that existed when the setting last
+    /// changed. Every later commit was acknowledged under the current setting.
     private static SyncMemory remembered(
             Knowledge k,
             ClusterView view,

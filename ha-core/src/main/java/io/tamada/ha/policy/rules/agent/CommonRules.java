@@ -30,8 +30,8 @@ public final class CommonRules {
 
     private CommonRules() {}
 
-    /// Also applies while the server is down. The next clone or start uses the new configuration,
-    /// so a setting that prevents startup can be corrected.
+    /// Applies the dynamic configuration if it has changed, even while the server is down. The next clone or start uses
+    /// the new configuration, so a setting that prevents startup can be corrected.
     public static @Nullable Decision configure(DecisionContext d) {
         if (d.seen.settings().equals(d.memory.agent.configured()) || !d.notYet(Rule.CONFIGURE)) {
             return null;
@@ -40,7 +40,7 @@ public final class CommonRules {
         return d.operate(Rule.CONFIGURE, new PostgresOrder.Configure(d.seen.settings()));
     }
 
-    /// A failure is retried in the next HA cycle.
+    /// Applies the dynamic configuration, and retries in the next HA cycle if that fails.
     static @Nullable Decision configureUntilDone(DecisionContext d) {
         String why = d.failure(Rule.CONFIGURE);
         if (why != null) {
@@ -92,7 +92,8 @@ public final class CommonRules {
         SlotPlan wanted = d.seen.settings().useSlots() ? planner.plan() : planner.noSlots();
         SlotPlan plan = keepUnknown ? wanted.keepingUnknown() : wanted;
         boolean standby = d.seen.postgres() instanceof LocalPostgres.Standby;
-        // Slots that Patroni or an earlier release has created are in place, but not on record.
+        // Slots that Patroni or an earlier release created may already match the plan, but must still be recorded as
+        // managed.
         SlotRecord record = d.seen.facts().slotRecord();
         boolean recorded = record == null || record.planned(plan).equals(record);
         if (recorded && SlotComparison.isSatisfied(plan, server.slots(), standby)) {
@@ -105,7 +106,8 @@ public final class CommonRules {
                 new PostgresOrder.SyncSlots(merelyBehind ? plan.keepingUnknown() : plan));
     }
 
-    /// A smart shutdown waits for the last client while it rejects new ones.
+    /// Turns a shutdown that was started outside the agent into a fast shutdown. A smart shutdown waits for the last
+    /// client while it rejects new ones.
     ///
     /// @return null unless such a shutdown has lasted too long
     public static @Nullable Decision completeShutdown(DecisionContext d) {
@@ -115,7 +117,7 @@ public final class CommonRules {
                 : null;
     }
 
-    /// Delays the next start, for twice as long each time.
+    /// Delays the next start of a server that keeps crashing. The delay doubles each time.
     ///
     /// @return null if the server may be started
     public static @Nullable Decision delayStart(DecisionContext d) {

@@ -55,7 +55,8 @@ public record LeavingRules(DecisionContext d, @Nullable ClusterView view) {
         if (duty != null) {
             return duty;
         }
-        // If the stop succeeded, the probe only ran slightly too early.
+        // Force is used only if the stop failed. After a successful stop, the server still appears to run only because
+        // it was probed just before it exited.
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask.Stop _, TaskResult result)
                 && !result.succeeded()
                 && d.notYet(Rule.FENCE_LEAVING)) {

@@ -211,8 +211,9 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         return duty != null ? duty : d.said(new Decision.Begin(Rule.REINITIALIZE, copy, id));
     }
 
-    /// A standby cluster may have no member that can lead, but it has its source. Data that can
-    /// start is kept, because that source may be lost.
+    /// Returns the source for a reinitialization while there is no leader. A standby cluster may have no member that
+    /// can be the leader, but it can be copied from its remote source. Data that can still be started is kept, because
+    /// that source may be lost.
     private Upstream sourceWithoutLeader() {
         boolean unusable =
                 d.seen.postgres() instanceof LocalPostgres.NoData

@@ -16,7 +16,8 @@ public final class RestartTurnRules {
 
     private RestartTurnRules() {}
 
-    /// Takes the path of a requested restart, when it is this member's turn.
+    /// Restarts this standby when it is its turn. As for a requested restart, it is first removed from the synchronous
+    /// standbys.
     ///
     /// @return null while the member waits for its turn
     public static @Nullable Decision take(
@@ -33,8 +34,8 @@ public final class RestartTurnRules {
         d.memory.requests =
                 d.memory.requests.claims(claims ? new RestartTurn(d.seen.now(), false) : null);
         if (!ahead.isEmpty()) {
-            // A later claim is about to be withdrawn. If this member returned to the synchronous
-            // set for that moment, the leader would list it just as it stops.
+            // If the other claims are about to be withdrawn, this member stays out of the synchronous standbys.
+            // Otherwise the leader would list it again just as it stops.
             if (!claims || !ahead.stream().allMatch(MemberStatus::isRunning)) {
                 d.memory.requests = d.memory.requests.releasesSyncDuty(d.seen, false);
             }

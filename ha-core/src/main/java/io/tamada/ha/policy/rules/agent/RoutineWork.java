@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// configuration, replication slots and the stream of a standby cluster.
 public final class RoutineWork {
 
-    /// A shorter wait is part of a failover, which must not be delayed.
+    /// No routine work is done during a wait shorter than this. Such a wait is part of a failover, which must not be
+    /// delayed.
     private static final Duration WAIT_MIN = Duration.ofMillis(500);
 
     /// A normal election completes within this time.
@@ -68,8 +69,8 @@ public final class RoutineWork {
                 : null;
     }
 
-    /// Just after startup the DCS may only be late, and its configuration may be newer than the
-    /// local copy.
+    /// Whether the settings are current enough to apply. Just after startup the DCS may only be slow to start, and its
+    /// configuration may be newer than the local copy.
     private static boolean hasSettings(DecisionContext d) {
 
         return d.seen.view() != null
@@ -118,7 +119,8 @@ public final class RoutineWork {
         return d.firstIfAny(
                 () -> RecoveryConflicts.endForElection(d, view),
                 () -> CommonRules.configureUntilDone(d),
-                // The keys of other members may have expired together with the leader key.
+                // Unknown slots are kept for one ttl, because the keys of other members may have expired together with
+                // the leader key.
                 () -> CommonRules.slots(d, view, !d.raceLasts(d.ttl())));
     }
 }

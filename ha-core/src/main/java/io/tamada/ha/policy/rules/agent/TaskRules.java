@@ -95,7 +95,8 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
             return d.said(new Decision.Fence(Rule.HAND_OVER_STORAGE), storage.problem());
         }
         if (task instanceof PostgresTask.Promote) {
-            // In maintenance mode, only the request allows another attempt if the first fails.
+            // In maintenance mode the request is not cleared yet, because only the request permits another attempt if
+            // the promotion fails.
             return d.first(
                     () -> d.paused() ? null : LeaderRules.clearWonRequest(d, view),
                     () -> StalledPromotion.decide(d, view, d.stalled(Duration.ZERO)),

@@ -1,4 +1,4 @@
-/// What every member does: operators' requests, pauses, tasks, waits and routine work.
+/// Rules for every member: operator requests, background tasks, routine work and agent shutdown.
 @NullMarked
 package io.tamada.ha.policy.rules.agent;
 

@@ -31,7 +31,7 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
 
     private static final Duration SOON = Duration.ofSeconds(1);
 
-    /// The data directory is empty or unreadable.
+    /// Decides for a member whose data directory is empty or unreadable.
     public Decision decide(@Nullable String problem) {
         if (d.mayRelease(Rule.RELEASE_WITHOUT_DATA)) {
             return d.release(Rule.RELEASE_WITHOUT_DATA, null);
@@ -92,8 +92,8 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
         return claim != null ? claim : d.holdFor(SOON, Rule.WAIT_FOR_BOOTSTRAP);
     }
 
-    /// The initialize key does not expire if its owner fails during bootstrap. It is deleted after
-    /// no member has worked on the bootstrap for one ttl.
+    /// Deletes the initialize key of an abandoned bootstrap, after no member has worked on it for one ttl. The key does
+    /// not expire when its owner fails.
     private @Nullable Decision abandonedClaim() {
         boolean idle =
                 view.isLeaderless()
@@ -123,7 +123,7 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
         };
     }
 
-    /// The bootstrap task is not running, and no result was recorded for it.
+    /// Handles a bootstrap that has ended without a result, or cannot continue, as a failure.
     private Decision interrupted() {
         d.memory.bootstrap = d.memory.bootstrap.enter(BootstrapState.Phase.FAILED);
         return failed();
@@ -191,8 +191,8 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
         return d.holdFor(SOON, Rule.BOOTSTRAP_TELL_AGAIN);
     }
 
-    /// Two members can bootstrap at the same time if the first was presumed dead. The first to
-    /// finish sets the system identifier.
+    /// Returns the precondition for writing the system identifier to the initialize key. Two members can bootstrap at
+    /// the same time if the first was presumed dead, and the first to finish sets the identifier.
     static Precondition unlessFinishedElsewhere(ClusterView view) {
 
         return switch (view.initialization()) {

@@ -30,7 +30,8 @@ public record IdentityRules(DecisionContext d, ClusterView view) {
         return cluster.equals(local) ? new RecordRules(d, view).decide() : foreign(local, cluster);
     }
 
-    /// Without a host fault the control file is damaged, so another member must become the leader.
+    /// Handles a control file that cannot be read. Unless a host fault explains that, the file is damaged and another
+    /// member must become the leader.
     private Decision broken() {
         HostFault fault = d.seen.hostFault();
         if (fault != null) {
@@ -58,9 +59,9 @@ public record IdentityRules(DecisionContext d, ClusterView view) {
         return d.mayRelease(Rule.FOREIGN_LEADER) ? d.release(Rule.FOREIGN_LEADER, null) : null;
     }
 
-    /// The agent on the primary must start first, because a standby that claimed the cluster could
-    /// elect itself while the primary is running. This does not apply to a standby that this agent
-    /// started, which has no unmanaged primary.
+    /// Writes the local system identifier to a DCS that has none. The agent on the primary must start first, because a
+    /// standby that claimed the cluster could elect itself while the primary is running. This does not apply to a
+    /// standby that this agent started, which has no unmanaged primary.
     private @Nullable Decision unclaimed(SystemId local) {
         boolean standby = d.seen.postgres() instanceof LocalPostgres.Standby;
         boolean found =

@@ -29,8 +29,9 @@ import java.util.Collection;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A member that has seen no live leader since its start, or whose DCS contradicts its record, asks
-/// the members that it remembers before it claims, recovers or promotes. The newest record wins.
+/// Rules that guard against an outdated DCS. A member requests the cluster records of the members that it remembers if
+/// it has seen no live leader since its start, or if the DCS contradicts its own record. It does so before it writes
+/// the initialize key, recovers or is promoted, and uses the newest record.
 record RecordRules(DecisionContext d, ClusterView view) {
 
     private static final Duration SOON = Duration.ofSeconds(1);
@@ -47,7 +48,8 @@ record RecordRules(DecisionContext d, ClusterView view) {
                 () -> applies && leaderless ? lookElsewhere(writable) : null);
     }
 
-    /// A failover is how an operator says that the other members do not matter.
+    /// Checks whether the cluster has a leader in another DCS. A manual failover to this member skips the check,
+    /// because the operator has decided to ignore the other members.
     private @Nullable Decision lookElsewhere(boolean writable) {
         if (writable) {
             return record().contradicts(view) ? primary() : null;
@@ -70,7 +72,8 @@ record RecordRules(DecisionContext d, ClusterView view) {
                 : d.said(new Decision.AskRecords(Rule.ASK_RECORDS, peers), Decision.namesOf(peers));
     }
 
-    /// Any member that has the later configuration writes it, because the leader may lack it.
+    /// Replaces an outdated configuration in the DCS. Any member that has the newer configuration writes it, because
+    /// the leader may lack it.
     private @Nullable Decision replaceOldConfig() {
         Versioned<ConfigDocument> stored = view.config();
         return stored != null
@@ -83,7 +86,8 @@ record RecordRules(DecisionContext d, ClusterView view) {
                 : null;
     }
 
-    /// A primary that is still running has no time to wait for members that had left already.
+    /// Fences a running primary if another member accepts writes, or if this member may be partitioned off. Members
+    /// that had already left the cluster are not queried, because a running primary has no time to wait for them.
     private @Nullable Decision primary() {
         ClusterView before = d.memory.cluster.lastHealthy();
         Collection<Peer> peers =
@@ -144,7 +148,8 @@ record RecordRules(DecisionContext d, ClusterView view) {
                 .orElse(null);
     }
 
-    /// The stream shows that the server of that leader still runs, even if its agent does not.
+    /// Waits while this standby streams from a server that is not in this DCS. The stream shows that the server still
+    /// runs, even if its agent does not.
     private @Nullable Decision streamsFromElsewhere() {
         return d.memory.cluster.lastHealthy() == null
                         && d.seen.postgres() instanceof LocalPostgres.Standby standby
@@ -155,8 +160,8 @@ record RecordRules(DecisionContext d, ClusterView view) {
                 : null;
     }
 
-    /// Resumes the stream that the standby's own `primary_conninfo` names, because commits may wait
-    /// for it. A diverged standby could confirm commits that it lacks.
+    /// Resumes streaming from the server in the standby's own `primary_conninfo`, because commits may be waiting for
+    /// it. The timelines are compared first, because a diverged standby could confirm commits that it lacks.
     private @Nullable Decision keepStreaming(Upstream source) {
         Upstream present =
                 switch (d.seen.postgres()) {
@@ -177,7 +182,7 @@ record RecordRules(DecisionContext d, ClusterView view) {
         return d.seen.postgres().isUp() ? FollowerRules.repoint(d, source) : start(source);
     }
 
-    /// The data of a primary stays as it is, because it may need a rewind first.
+    /// Starts a stopped standby. The data of a former primary is not started, because it may need a rewind first.
     private @Nullable Decision start(Upstream from) {
         if (d.seen.postgres().isUp() || d.seen.hasPrimaryData()) {
             return null;

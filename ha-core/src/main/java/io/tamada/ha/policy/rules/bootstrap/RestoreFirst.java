@@ -14,15 +14,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// While a member is set to restore the cluster, no other member creates one.
+/// Keeps members from bootstrapping a new cluster while another member is configured to restore it from a backup.
 ///
-/// Such a member says so in its key. With an embedded DCS it can write that key only once the
-/// others run, so they first wait for the keys of their partners.
+/// Such a member publishes that in its member key. With an embedded DCS it can write the key only once the other nodes
+/// run, so they first wait for the keys of all their partners.
 public final class RestoreFirst {
 
     private static final Duration SOON = Duration.ofSeconds(1);
 
-    /// Partners that have just formed the DCS write their keys at once.
+    /// The polling interval for partners, which write their keys as soon as the DCS has formed.
     private static final Duration SOONER = Duration.ofMillis(200);
 
     private RestoreFirst() {}
@@ -36,8 +36,8 @@ public final class RestoreFirst {
                 || d.standbyCluster()) {
             return null;
         }
-        // Asked during another member's bootstrap too, so that its exit after a failure blocks
-        // nobody.
+        // The partners are also checked during another member's bootstrap, so that nobody waits for that member if it
+        // fails and exits.
         List<String> absent = List.of();
         if (!d.memory.bootstrap.founders().complete()) {
             if (!(d.outcome(Rule.ASK_PARTNERS) instanceof Outcome.OfPartners answer)) {

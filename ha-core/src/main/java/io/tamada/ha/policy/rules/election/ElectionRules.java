@@ -119,14 +119,16 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
                 new LeaderRace(d, view, standby, request)::decide);
     }
 
-    /// While there is no leader, the members that cannot lead follow the source too.
+    /// Whether this member may have been the standby leader. Its upstream alone does not show that, because members
+    /// that cannot be the leader also follow the remote source while there is none.
     private boolean mayHaveLed(ClusterView view) {
         MemberName former = FailoverRequests.formerLeader(d, view);
         return !d.seen.me().tags().noFailover() && (former == null || former.equals(d.me()));
     }
 
-    /// Whether the server is set up as the leader of a standby cluster, so that the lease changes
-    /// nothing in PostgreSQL. An agent that has just started knows only the configured address.
+    /// Whether the server is already configured as the leader of a standby cluster, so that acquiring the lease changes
+    /// nothing in PostgreSQL. An agent that has just started knows only the upstream address in the recovery
+    /// configuration.
     private boolean followsSource(LocalPostgres.Standby standby) {
         StandbyCluster source = d.seen.settings().standbyCluster();
         if (source == null || d.seen.me().tags().noStream()) {
@@ -182,9 +184,9 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         return null;
     }
 
-    /// A member outside the failsafe list cannot know whether a primary runs by consent. But it may
-    /// be the only candidate, so it races once the listed members have had one ttl, if all of them
-    /// respond as standbys.
+    /// Keeps a member outside the failsafe list out of the race, because it cannot know whether a primary is running by
+    /// failsafe consent. It may be the only candidate, so it joins after the listed members have had one ttl to take
+    /// over, provided that all of them respond as standbys.
     private @Nullable Decision unlisted(ClusterView view) {
         Eligibility rules = Candidates.eligibility(d, view);
         if (!rules.isOutOfFailsafe(d.me())) {
@@ -208,9 +210,9 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
                                 : d.hold(Rule.NOT_IN_FAILSAFE));
     }
 
-    /// Failsafe consent is lost when the agent restarts. For one ttl after startup it is therefore
-    /// assumed to have been given, unless every member that could have requested it responds as a
-    /// standby. In quorum failsafe mode the votes cover this case.
+    /// Keeps this member out of the race while consent that it gave before an agent restart may still be valid. The
+    /// agent does not store failsafe consent, so for one ttl after startup it assumes that it gave some, unless every
+    /// member that could have requested it responds as a standby. In quorum failsafe mode the votes cover this case.
     private @Nullable Decision forgottenPromise(ClusterView view) {
 
         if (d.seen.settings().failsafe() == FailsafeMode.OFF
@@ -228,8 +230,8 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
                                 : d.holdFor(SOON, Rule.PROMISE_MAY_RUN));
     }
 
-    /// Implements `primary_race_backoff`. If WAL still arrives, the primary is alive. WAL has one
-    /// `loop_wait` to arrive.
+    /// Implements `primary_race_backoff`: the race is postponed while WAL still arrives, because the primary is then
+    /// alive. The standby waits one `loop_wait` for new WAL.
     private @Nullable Decision backoff(
             LocalPostgres.Standby standby, @Nullable FailoverRequest request) {
         Duration backoff = d.seen.settings().primaryRaceBackoff();

@@ -53,8 +53,8 @@ public final class LeaderProbeRules {
         return left != null && left.isPositive() ? Durations.shorter(wait, left) : wait;
     }
 
-    /// Shortens the pause after a failed read of the DCS, until the lease expires. If the leader's
-    /// host also led the DCS, the request falls due during the DCS's own election.
+    /// Shortens the wait after a failed read of the DCS, for as long as the leader's lease lasts. If the leader's host
+    /// also ran the DCS leader, the probe becomes due while the DCS holds its own election.
     public static Duration limitWithoutDcs(DecisionContext d, Duration wait) {
         Heartbeat last = d.memory.cluster.heartbeat();
         Duration left = dueIn(d);
@@ -63,7 +63,8 @@ public final class LeaderProbeRules {
                 : Durations.shorter(wait, left.isPositive() ? left : LEAD);
     }
 
-    /// Null if the leader publishes no renewals, or has responded since its last one.
+    /// Returns the time until the next probe; null if the leader publishes no renewals, or has responded since its last
+    /// one.
     private static @Nullable Duration dueIn(DecisionContext d) {
         Heartbeat last = d.memory.cluster.heartbeat();
         LeaderProbe earlier = d.memory.cluster.leaderProbe();

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 /// The race of a standby that may be promoted: it makes its WAL position final, compares it with
 /// the other members, and acquires the lease if it is the best or the requested candidate.
 ///
-/// @param view the keys that can be trusted
+/// @param view the state of the DCS, without the keys that may be outdated
 /// @param request the switchover or failover that is due; null for none
 record LeaderRace(
         DecisionContext d,
@@ -170,7 +170,7 @@ record LeaderRace(
         return race(peers, from);
     }
 
-    /// The members of a requested site race among themselves, for as long as one of them can.
+    /// Waits for the members of the requested site, for as long as one of them can take over.
     private @Nullable Decision waitForSite(@Nullable MemberName formerLeader) {
         String site = request == null ? null : request.site();
         if (site == null || site.equals(d.seen.site())) {
@@ -189,7 +189,7 @@ record LeaderRace(
         return waiting;
     }
 
-    /// A healthy requested candidate takes precedence for up to one ttl.
+    /// Waits for the requested candidate if it is healthy. It takes precedence for up to one ttl.
     private @Nullable Decision waitForCandidate(MemberName target) {
         Peer peer = Candidates.allKnownPeers(d, view).get(target);
         if (peer == null) {
@@ -199,9 +199,8 @@ record LeaderRace(
         if (request instanceof FailoverRequest.Switchover && !racePeers().contains(peer)) {
             return d.pass("the requested candidate " + target + " is not a synchronous standby");
         }
-        // A candidate without a key is probably lost. The timeouts of all lost members run
-        // together,
-        // or they would outlast this member's own key.
+        // A candidate without a member key has probably failed, so all peers are queried with it. If their timeouts ran
+        // one after another, this member's own key could expire.
         Set<Peer> asked = new LinkedHashSet<>(List.of(peer));
         if (view.member(target) == null) {
             asked.addAll(racePeers());
@@ -228,8 +227,8 @@ record LeaderRace(
         return d.pass("the requested candidate " + target + " is not healthy");
     }
 
-    /// The demoted leader takes over again only if no other member can, or none does within one
-    /// ttl.
+    /// Makes the demoted leader wait for another member. It takes over again only if no other member can, or none does
+    /// within one ttl.
     private @Nullable Decision leaveItToOthers(Lsn mine, @Nullable MemberName sickCandidate) {
         Lsn atLeast = d.standbyCluster() ? null : view.status().optime();
         return switch (SuccessionRules.ask(d, view, null, sickCandidate, false, mine, atLeast)) {
@@ -289,9 +288,9 @@ record LeaderRace(
                 : d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, awaited);
     }
 
-    /// The members do not all get the DCS back at the same instant, so time counts only while this
-    /// one has reached it. A member that is not ready has had its ttl if the wait for the end of
-    /// the lease took that long.
+    /// Returns the ballot of this election. The DCS does not become reachable for all members at the same instant, so
+    /// waits are measured only while this member has reached it. For a member that is not ready, the wait for the old
+    /// lease to expire is included in the ttl that it is given.
     private Ballot ballot(Collection<Peer> peers) {
         Ballot ballot = ballot(peers, hasWaited(d.ttl()) && d.raceLasts(d.ttl()));
         return hasWaited(d.ttl()) && isNotReady(ballot) ? ballot(peers, true) : ballot;
@@ -317,8 +316,8 @@ record LeaderRace(
                 new Race(overdue, hasWaited(AbandonedWal.WAIT_MIN), lastLeader, request));
     }
 
-    /// Returns what speaks against this member, whatever the peers report; null for nothing. The
-    /// lists in the DCS have rules of their own, which a pause and a request can waive.
+    /// Returns why this member may not be promoted, regardless of the peers; null if it may. The failsafe list and
+    /// `/sync` are checked by other rules, because maintenance mode and a request can override them.
     private @Nullable String unfit() {
         String branch =
                 d.standbyCluster()
@@ -340,8 +339,8 @@ record LeaderRace(
         return d.memory.lease.isDoubted() || RecordCheck.isOutdated(d);
     }
 
-    /// Adds members on a later timeline regardless of the keys, and all members if the keys are in
-    /// doubt.
+    /// Returns the peers to compare with: the listed ones and those on a later timeline, or all members if the DCS may
+    /// be outdated.
     private Collection<Peer> withRivals(Collection<Peer> listed, Set<MemberName> rivals) {
         boolean doubted = keysAreInDoubt();
         return Candidates.allKnownPeers(d, d.storedView()).values().stream()
@@ -349,8 +348,8 @@ record LeaderRace(
                 .toList();
     }
 
-    /// Returns the former leader if, without a request, it has reported a clean stop and has not
-    /// returned as a standby. The key of one that has failed is gone, or shows another state.
+    /// Returns the former leader if it has reported a clean shutdown without a switchover request, and has not returned
+    /// as a standby; otherwise null. The member key of a failed leader has expired, or shows another state.
     private @Nullable MemberName shutDown(@Nullable MemberName formerLeader) {
         MemberStatus member = formerLeader == null ? null : view.member(formerLeader);
         if (member == null || request != null || member.name().equals(d.me())) {
@@ -363,7 +362,7 @@ record LeaderRace(
                 : null;
     }
 
-    /// Records the other members that are not compared.
+    /// Records in the journal why the remaining members are not compared.
     private void notCompared(Collection<Peer> peers, @Nullable MemberName shutDown) {
         Set<MemberName> compared = peers.stream().map(Peer::name).collect(Collectors.toSet());
         for (MemberName name : view.members().keySet()) {
@@ -377,7 +376,7 @@ record LeaderRace(
         }
     }
 
-    /// Whether the peer reports a position that is final for a different lease.
+    /// Whether the peer's position may still grow, because it last stopped its WAL receiver for a different lease.
     private boolean positionMayGrow(Peer peer) {
         return d.answerOf(peer.name()) instanceof Answered a
                 && a.inRecovery()
@@ -389,7 +388,7 @@ record LeaderRace(
         return acquire(null);
     }
 
-    /// @param farAhead the member whose further WAL a promotion abandons; null for none
+    /// @param farAhead the member whose additional WAL is lost by this promotion; null for none
     private Decision acquire(@Nullable Contender farAhead) {
         boolean chosen =
                 request instanceof FailoverRequest.Failover && d.me().equals(request.target());

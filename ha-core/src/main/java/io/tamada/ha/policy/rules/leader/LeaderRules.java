@@ -104,7 +104,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         return d.release(Rule.NO_PROMOTION_WITHOUT_WATCHDOG, null);
     }
 
-    /// The cluster was reconfigured as a standby cluster.
+    /// Stops the primary, because the cluster was reconfigured as a standby cluster.
     private Decision demoteCluster() {
         Decision record = SiteHandoverRules.begin(d, view);
         if (record != null) {
@@ -161,8 +161,8 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         return d.begin(Rule.PROMOTE, new PostgresTask.Promote(lease, PROMOTE_LIMIT, skipped));
     }
 
-    /// After an earlier attempt the server may have a pending promotion request, so `/sync` is not
-    /// restored.
+    /// Cancels the promotion and releases the lease. `/sync` is restored only after the first attempt, because after an
+    /// earlier one the server may have a pending promotion request.
     private Decision giveUp(String problem) {
         return d.first(
                 () ->
@@ -291,7 +291,8 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         SyncRules sync = new SyncRules(d, view);
         SyncStep next = sync.next(p);
         LeaderPublishRules publish = new LeaderPublishRules(d, view);
-        // A synchronous standby is no successor unless it is in the failsafe list.
+        // The failsafe list is published first, because a synchronous standby cannot be promoted unless it is in that
+        // list.
         Eligibility rules = Eligibility.of(view, d.seen.settings());
         boolean unlisted =
                 next instanceof SyncStep.WriteKey(SyncState state)
@@ -299,7 +300,8 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         return d.first(
                 () -> unlisted ? publish.decide() : null,
                 () -> sync.decide(next),
-                // The checkpointer does not read new synchronous standbys during this checkpoint.
+                // The checkpoint starts after the synchronous standbys are set, because the checkpointer does not apply
+                // a new setting during this checkpoint.
                 () ->
                         !p.checkpointed() && d.notYet(Rule.CHECKPOINT_AFTER_PROMOTE)
                                 ? d.operate(
@@ -310,7 +312,8 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                 () -> d.holdFor(nextCycleDelay(p, next), Rule.LEADS));
     }
 
-    /// Commits may be blocked until a pending confirmation has been seen.
+    /// Returns the time until the next cycle. It is short while a standby's confirmation is pending, because commits
+    /// may be blocked until the agent has seen it.
     private Duration nextCycleDelay(LocalPostgres.Primary p, SyncStep next) {
         boolean awaits = next instanceof SyncStep.Await;
         d.memory.waits = d.memory.waits.settles(d.seen, !awaits);

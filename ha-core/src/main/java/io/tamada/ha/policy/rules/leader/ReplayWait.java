@@ -19,11 +19,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/// Lets the standbys replay their backlog before a switchover, while the primary still serves. A
-/// standby is promoted, and connects to a new primary, only when it has replayed all its WAL.
+/// Lets the standbys replay their backlog before a switchover, while the primary still serves clients. A standby can be
+/// promoted, or connect to a new primary, only when it has replayed all its WAL.
 ///
-/// A busy standby always has some backlog. It is close if it replays in one round what the primary
-/// had written when the round began.
+/// A busy standby always has some backlog, so it is measured in rounds of one second. A standby is considered caught up
+/// if it replays within one round what the primary had written when the round began.
 record ReplayWait(
         DecisionContext d,
         ClusterView view,
@@ -33,7 +33,7 @@ record ReplayWait(
     private static final Duration ROUND = Duration.ofSeconds(1);
     private static final long NEGLIGIBLE_BYTES = 1L << 20;
 
-    /// For a cascading standby, whose published positions are too old for a round.
+    /// The backlog that is accepted for a cascading standby, whose published positions are too old to measure a round.
     private static final long SMALL_BYTES = 16L << 20;
 
     /// Returns the members that could be promoted, but whose first commit would wait for a replay.
@@ -41,8 +41,8 @@ record ReplayWait(
         return candidates().stream().filter(name -> !commitsAtOnce(name)).toList();
     }
 
-    /// Whether no candidate is ready. The preferred one of several gets two rounds to show that it
-    /// is.
+    /// Whether the switchover should wait because a candidate has a backlog. If another candidate is ready, the slow
+    /// ones get only two rounds to catch up, because one of them may be preferred.
     boolean isNeeded() {
         int slow = slow().size();
         return slow > 0
@@ -74,8 +74,8 @@ record ReplayWait(
                 .toList();
     }
 
-    /// This member has no backlog after its shutdown, and takes the candidate's place among the
-    /// synchronous standbys.
+    /// Whether the candidate, and enough of its future synchronous standbys, have caught up. This member is counted as
+    /// one of those standbys: it has no backlog after its shutdown, and takes the candidate's place.
     private boolean commitsAtOnce(MemberName candidate) {
         SyncState key = view.sync().value();
         int needed = Candidates.syncActive(d, view) ? key.standbys().size() - key.quorum() - 1 : 0;
@@ -86,7 +86,7 @@ record ReplayWait(
                         >= needed;
     }
 
-    /// Unknown counts as close.
+    /// Whether the standby has almost no replay backlog. An unknown backlog is treated as none.
     private boolean isClose(MemberName name) {
         Lsn replayed =
                 primary.server().senders().stream()

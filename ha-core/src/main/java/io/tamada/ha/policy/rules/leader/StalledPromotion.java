@@ -19,8 +19,8 @@ public final class StalledPromotion {
     /// Together with the stop and the next election, this takes less than a minute.
     private static final Duration LIMIT = Duration.ofSeconds(40);
 
-    /// If the lease returns this soon, the other candidates failed too, so the promotion is not
-    /// interrupted again.
+    /// If this member wins the lease again within this time, the other candidates have failed too, so its promotion is
+    /// not interrupted again.
     private static final Duration NOT_AGAIN = Duration.ofMinutes(10);
 
     private StalledPromotion() {}
@@ -43,19 +43,19 @@ public final class StalledPromotion {
             case SuccessionRules.Answer.Yes _ -> {
                 d.memory.election = d.memory.election.givesWay(d.seen);
                 Demotion.begin(d, SteppingDown.Why.STALLED_PROMOTION);
-                // A promotion request cannot be cancelled.
+                // The server is stopped, because a promotion request cannot be cancelled.
                 yield d.said(new Decision.Fence(Rule.PROMOTION_STALLED));
             }
         };
     }
 
-    /// The same for a winner that must be started as a standby first.
+    /// Applies the same rule to a winner whose server must first be started as a standby.
     public static @Nullable Decision duringStart(DecisionContext d, ClusterView view) {
         return d.standbyCluster() ? null : decide(d, view, d.stalled(Duration.ZERO));
     }
 
-    /// The same for a stopped server that has not survived its promotions. Each start and each
-    /// attempt does work, but none gets further.
+    /// Applies the same rule to a stopped server that has crashed during repeated promotions. Each start and each
+    /// attempt shows activity, so no stall is measured, but none completes.
     public static @Nullable Decision afterCrashes(DecisionContext d, ClusterView view) {
         return d.seen.lease() != null
                         && d.memory.leader.failedPromotions() > 1

@@ -115,10 +115,10 @@ public final class SuccessionRules {
         return ask(d, view, null, null, false, mine, null);
     }
 
-    /// Like [#anyNear], for a server that can recover in place. In strict mode a successor without
-    /// another standby would wait for this member's recovery and rewind, and a crash that follows
-    /// the primary would use up the members. A logical consumer that is ahead of the successor
-    /// would skip its first commits.
+    /// Like [#anyNear], but for a server that can recover in place, so a failover is accepted only if it is better. In
+    /// strict mode a successor without another standby could not commit until this member is recovered and rewound, and
+    /// a crash that repeats on each primary would take down one member after another. A logical consumer that is ahead
+    /// of the successor would skip its first commits.
     public static Answer anyThatCanCommit(DecisionContext d, ClusterView view) {
         List<String> ahead =
                 Objects.requireNonNullElse(

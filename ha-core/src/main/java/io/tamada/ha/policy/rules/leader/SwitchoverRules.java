@@ -106,7 +106,8 @@ public final class SwitchoverRules {
                         best.stream().filter(name -> !slow.contains(name)).toList();
                 for (MemberName successor : ready.isEmpty() ? best : ready) {
                     if (manual || Handover.receivesWal(d, view, successor)) {
-                        // An election does not look at the backlog.
+                        // An election ignores the replay backlog, so the request is rewritten to name a candidate
+                        // without one.
                         yield request instanceof Switchover s
                                         && !ready.isEmpty()
                                         && !ready.equals(best)
@@ -124,7 +125,7 @@ public final class SwitchoverRules {
         };
     }
 
-    /// Returns null unless a serving primary is asked for a switchover now.
+    /// Returns the wait for the standbys' replay; null unless a running primary has a switchover request that is due.
     private static @Nullable ReplayWait replayWait(
             DecisionContext d, ClusterView view, FailoverRequest request) {
         RequestState.Pending pending = d.memory.requests.pending();
@@ -168,7 +169,8 @@ public final class SwitchoverRules {
                 request instanceof Switchover
                         ? SteppingDown.Why.SWITCHOVER
                         : SteppingDown.Why.FAILOVER;
-        // A nearer standby has all WAL sooner, which must not end the wait for the requested site.
+        // For a requested site, the successor is named. A nearer standby receives all WAL sooner, and must not end the
+        // wait for that site.
         Demotion.begin(d, why, request.site() == null ? request.target() : successor, maxGap);
         d.memory.start = d.memory.start.owe();
         Stop stop =
@@ -185,8 +187,8 @@ public final class SwitchoverRules {
                         : successor);
     }
 
-    /// The other members ignore a request that is not due by their own clocks, so only the leader's
-    /// clock may decide.
+    /// Removes the time from a scheduled switchover that is due. The other members ignore a request that is not due by
+    /// their own clocks, and only the leader's clock may decide.
     private static Decision unschedule(DecisionContext d, Switchover due) {
         return rewrite(
                 d,

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Postpones a switchover until its candidate is a synchronous standby, because no other member can
 /// win the election.
 ///
-/// It only names the candidate to the planner of synchronous replication, which takes the same safe
-/// steps as for any replacement. The name is forgotten with the request, so a switchover that is
-/// cancelled or abandoned has nothing to undo.
+/// This class only tells the planner of synchronous replication to prefer the candidate. The planner then takes the
+/// same safe steps as for any replacement. The preference ends with the request, so a switchover that is cancelled or
+/// abandoned has nothing to undo.
 ///
 /// @param candidates the members that the request names, by name or by site
 record SyncWait(
@@ -33,7 +33,8 @@ record SyncWait(
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    /// Returns null unless a serving primary is asked for a switchover to asynchronous standbys.
+    /// Returns the wait for the request; null unless a running primary has a switchover request whose candidates are
+    /// all asynchronous standbys.
     static @Nullable SyncWait of(DecisionContext d, ClusterView view, FailoverRequest request) {
         Pending pending = d.memory.requests.pending();
         List<MemberStatus> named =
@@ -55,7 +56,7 @@ record SyncWait(
                 : null;
     }
 
-    /// Returns `Yes` with the member that the leader waits for, or why it gives up.
+    /// Returns `Yes` with the member that the leader waits for, or `No` with the reason why it gives up.
     ///
     /// @param mine the primary's position
     Answer advance(Lsn mine) {
@@ -70,10 +71,11 @@ record SyncWait(
                 : new Answer.Yes(List.of(joining.name()));
     }
 
-    /// The synchronous standbys change only for a member that could be promoted afterwards.
+    /// Chooses the candidate to make synchronous. The synchronous standbys are changed only for a member that could be
+    /// promoted afterwards.
     private Answer begin(Lsn mine) {
-        // If this leader were lost meanwhile, the standbys that run Patroni would wait for the
-        // candidate until it withdraws the request, which Patroni never does.
+        // A candidate that runs Patroni is refused. If this leader failed meanwhile, the standbys that run Patroni
+        // would wait for the candidate until it withdraws the request, which Patroni never does.
         List<MemberStatus> tamada = candidates.stream().filter(m -> m.software() != null).toList();
         if (tamada.isEmpty()) {
             return new Answer.No(

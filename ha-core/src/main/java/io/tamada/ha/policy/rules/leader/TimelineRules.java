@@ -20,7 +20,7 @@ import io.tamada.ha.policy.state.LeaderState;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Rules that reserve a timeline number before a promotion, and give an unused one back. See
+/// Rules that reserve a timeline number before a promotion, and withdraw a reservation that was not used. See
 /// [Timelines].
 public final class TimelineRules {
 
@@ -60,7 +60,8 @@ public final class TimelineRules {
         if (acknowledged != null
                 && acknowledged.isAfter(standby.position())
                 && acceptsLoss(d, view)) {
-            // The loss must not exclude this member from the next election.
+            // The acknowledged position is lowered, so that the accepted loss does not exclude this member from the
+            // next election.
             status = status.withAcknowledged(standby.position());
         }
         return d.overwrite(Rule.RESERVE_TIMELINE, new DcsEntry.Status(status), next);
@@ -72,15 +73,16 @@ public final class TimelineRules {
                 || !Eligibility.of(view, d.seen.settings()).isSynchronous();
     }
 
-    /// Gives back a number that no server was asked to use, before the lease is released. The next
-    /// leader would otherwise skip it, and a streamed WAL archive ends at such a gap.
+    /// Withdraws the reservation of a number that no server was asked to use, before the lease is released. The next
+    /// leader would otherwise skip the number, and recovery from a streamed WAL archive ends at such a gap.
     ///
     /// @return null if the reservation stays
     public static @Nullable Decision withdraw(DecisionContext d, ClusterView view) {
         LeaderState.UnusedNumber unused = d.memory.leader.unusedNumber();
         HeldLease lease = d.seen.lease();
         ClusterStatus now = view.status();
-        // A write that outlasts the lease could erase the successor's reservation.
+        // Enough of the lease must remain, because a write that is applied after its expiry could erase the successor's
+        // reservation.
         if (unused == null
                 || !unused.own().equals(now.reservation())
                 || d.seen.data().newestTimeline() >= unused.own().timeline().value()

@@ -35,9 +35,9 @@ public final class FailsafeListRules {
         return d.seen.settings().failsafe() != FailsafeMode.OFF || list.needsVotes();
     }
 
-    /// A new lease is valid only if the list has not changed since the request and the votes are
-    /// still binding. Otherwise another member may have become the leader and obtained consent in
-    /// between.
+    /// Verifies a new lease against the failsafe list. The lease is valid only if the list has not changed since the
+    /// lease was requested and the votes are still binding. Otherwise another member may have become the leader and
+    /// obtained consent in between.
     static @Nullable Decision prove(DecisionContext d, ClusterView view) {
         Revision asked = d.memory.failsafeList.listWhenAsked();
         if (asked == null) {
@@ -53,9 +53,9 @@ public final class FailsafeListRules {
                 : d.release(Rule.FAILSAFE_LIST_CHANGED, null);
     }
 
-    /// Notes in the list that this leader has stopped its server, before it releases the lease. The
-    /// others then know that it does not run by their consent, although it no longer responds. It
-    /// can do so again only under a list that it has written since, which removes the note.
+    /// Marks this leader as stopped in the list, before it releases the lease. The other members then know that it is
+    /// not running by failsafe consent, even if it no longer responds. It can run by consent again only under a list
+    /// that it writes later, which removes the mark.
     ///
     /// @return null if the lease may be released
     public static @Nullable Decision noteStop(DecisionContext d) {
@@ -101,8 +101,9 @@ public final class FailsafeListRules {
         return d.write(Rule.PUBLISH_FAILSAFE, new DcsEntry.Failsafe(list), unchanged);
     }
 
-    /// Returns the list of this member and all members in the view that have a REST API URL. A
-    /// member stays without a key while that may be due to the DCS, or while commits depend on it.
+    /// Returns the list of this member and all members in the view that have a REST API URL. A member without a member
+    /// key stays in the list while an outage of the DCS may explain the missing key, or while commits depend on that
+    /// member.
     private static FailsafeList wanted(DecisionContext d, ClusterView view) {
         Map<MemberName, String> members = new TreeMap<>();
         Candidates.members(d.me(), view).values().forEach(p -> members.put(p.name(), p.apiUrl()));
@@ -117,12 +118,13 @@ public final class FailsafeListRules {
                     }
                 });
         if (d.memory.lease.isDoubted() || d.memory.election.isOvertaken(d.storedView())) {
-            // If the lease is given back, one of them may be the only member that can be elected.
+            // No member is removed yet. If the lease has to be released, one of them may be the only member that can be
+            // elected.
             stored.members().forEach(members::putIfAbsent);
         }
         if (!members.isEmpty() && Candidates.syncActive(d, view)) {
-            // A member that /sync names may be the only one that the voters confirm when it
-            // returns.
+            // Members in /sync stay in the list, because one of them may be the only candidate that the voters confirm
+            // when it returns.
             stored.members()
                     .forEach((name, url) -> {
                         if (view.sync().value().includes(name)) {
@@ -133,8 +135,8 @@ public final class FailsafeListRules {
         if (!stored.isEmpty()
                 && view.status().reservation() != null
                 && d.seen.postgres().mayAcceptWrites()) {
-            // Until the new timeline is published, only this list keeps a former leader that has
-            // returned from being elected on the old one.
+            // No member is added until the new timeline is published. Until then, only this list keeps a former leader
+            // that has returned from being elected on the old timeline.
             members.keySet().retainAll(stored.members().keySet());
         }
         members.put(d.me(), d.seen.me().apiUrl());

@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides whether a new lease may be used.
 ///
-/// A standby is promoted only under the grant that its own election received, and only if no other
-/// member has led since that election read the DCS. It gives back a key that it holds in any other
-/// way, and runs again.
+/// A standby is promoted only under the lease that it won in its own election, and only if no other member has been the
+/// leader since that election read the DCS. If it holds the leader key for any other reason, it releases the key and
+/// joins a new election.
 ///
-/// The data of a primary may go on without an election, once the DCS and the other members show no
-/// later leader. A leader key with this member's name proves little: the DCS may have been
-/// restored, or may have applied a request long after it was sent.
+/// A primary may continue or start again without an election, once the DCS and the other members show no later leader.
+/// A leader key with this member's name proves little: the DCS may have been restored, or may have applied a request
+/// long after it was sent.
 public record LeaseVerification(DecisionContext d, ClusterView view) {
 
     private static final Duration SOON = Duration.ofMillis(200);
@@ -89,8 +89,9 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         return null;
     }
 
-    /// A request for a promotion cannot be cancelled, so a standby that may have one is stopped. It
-    /// has none if this agent has seen the last lease end, and has reserved no timeline since.
+    /// Whether this standby certainly has no pending promotion request. That is so if this agent has seen the last
+    /// lease end, and has reserved no timeline since. A promotion request cannot be cancelled, so a standby that may
+    /// have one is stopped.
     private boolean hasRequestedNoPromotion() {
         ClusterStatus.Reservation last = view.status().reservation();
         return d.seen.postgres() instanceof LocalPostgres.Standby
@@ -98,7 +99,8 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
                 && (last == null || !last.member().equals(d.me()));
     }
 
-    /// Patroni reserves no timeline, but claims `/sync` before its promotion.
+    /// Whether the DCS or the cluster record shows a leader after this member. `/sync` is checked because Patroni
+    /// reserves no timeline, but writes its name to `/sync` before its promotion.
     private boolean showsLaterLeader() {
         Timeline mine = d.seen.postgres().timeline();
         SyncState sync = view.sync().value();
@@ -136,8 +138,8 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         return null;
     }
 
-    /// Returns null for a member that reports that it has diverged. Any other obstacle to its
-    /// promotion leaves its commits valid.
+    /// Returns the peer's timeline; null if it is unknown or the peer reports that it has diverged. A peer with any
+    /// other obstacle to its promotion still has valid commits.
     private @Nullable Timeline timeline(MemberName peer) {
         if (d.answerOf(peer) instanceof PeerAnswer.Answered a) {
             return a.hasDiverged() ? null : a.timeline();

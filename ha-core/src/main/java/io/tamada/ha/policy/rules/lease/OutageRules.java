@@ -98,10 +98,10 @@ public record OutageRules(DecisionContext d, String problem) {
 
     // ---- consent
 
-    /// Consent can only extend a lease or consent that is still valid, because another member may
-    /// have started to take over during a gap. It never replaces a lease that the DCS refused, and
-    /// does not cover a promotion, because the peers consider this member a standby. A stop in
-    /// progress is not cancelled.
+    /// Whether this primary may request failsafe consent. Consent can only extend a lease or consent that is still
+    /// valid, because another member may have started to take over during a gap. It never replaces a lease that the DCS
+    /// refused, and does not cover a promotion, because the peers consider this member a standby. A stop in progress is
+    /// not cancelled.
     private boolean mayAsk(ClusterView last) {
         return last.leader().isHeldBy(d.me())
                 && !d.seen.leaseRefused()
@@ -128,7 +128,7 @@ public record OutageRules(DecisionContext d, String problem) {
             return d.pass(
                     "failsafe mode: this member is not in the failsafe list, or the list is not confirmed");
         }
-        // While another list may have replaced the known one, all members of both must consent.
+        // If a write of another list has an unknown result, all members of both lists must consent.
         FailsafeList doubted = d.memory.failsafeList.listInDoubt();
         FailsafeList list = doubted == null ? known : known.or(doubted);
         boolean majority = doubted == null && known.needsVotes();
@@ -158,7 +158,8 @@ public record OutageRules(DecisionContext d, String problem) {
                 .collect(Collectors.toSet());
     }
 
-    /// Late responses are ignored, because a conflicting vote may have expired in the meantime.
+    /// Whether enough members have consented. Late responses are ignored, because a conflicting vote may have expired
+    /// in the meantime.
     private boolean isConsentedTo(FailsafeList list, Duration lasts, boolean majority) {
         if (d.hasElapsed(d.memory.lease.askedNanos(), lasts.dividedBy(2))) {
             d.because("failsafe mode: the responses arrived too late");

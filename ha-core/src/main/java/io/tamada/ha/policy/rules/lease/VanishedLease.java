@@ -40,7 +40,8 @@ public final class VanishedLease {
         boolean handsOver = request != null && holder != null && !holder.isRunning();
         Duration left = Duration.ofNanos(endNanos(d, last) - d.seen.now());
         boolean waits = !handsOver && left.isPositive();
-        // The election would ask a holder without a key anyway, so its probe may outlast the wait.
+        // The election would query a holder without a member key anyway, so the probe is sent even if it takes longer
+        // than this wait.
         boolean mayProbe =
                 holder == null
                         || left.compareTo(LeaseMargins.peerTimeout(d.seen.settings().timings()))

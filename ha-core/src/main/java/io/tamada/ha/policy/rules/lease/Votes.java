@@ -67,10 +67,10 @@ public final class Votes {
         return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.effectiveTtl()).toNanos();
     }
 
-    /// After a leader has noted its stop, answers take the place of votes, which agents that have
-    /// just started cannot give.
+    /// Queries the members of the failsafe list after a leader has marked itself as stopped. If all respond as
+    /// standbys, no votes are needed. That matters because an agent that has just started cannot vote.
     ///
-    /// @return null if there is no such note, or the other members have been asked
+    /// @return null if no member is marked as stopped, or the other members have been queried
     public static @Nullable Decision askListed(DecisionContext d, ClusterView view) {
         FailsafeList list = view.failsafe().value();
         if (!list.needsVotes()
@@ -81,15 +81,15 @@ public final class Votes {
         return d.askMissing(Rule.ASK_FAILSAFE_MEMBERS, Candidates.failsafePeers(view, d.me()));
     }
 
-    /// The override for a permanently lost majority: an operator turned failsafe mode off and
-    /// requested a failover to this member.
+    /// Whether an operator has overridden the vote, by turning failsafe mode off and requesting a failover to this
+    /// member. This is meant for a permanently lost majority.
     private static boolean isOverruled(DecisionContext d, ClusterView view) {
         return d.seen.settings().failsafe() == FailsafeMode.OFF
                 && FailoverRequests.dueRequest(d, view) instanceof FailoverRequest.Failover request
                 && d.me().equals(request.target());
     }
 
-    /// Skips the peers that were unreachable earlier in this cycle.
+    /// Requests the votes, except from peers that were unreachable earlier in this cycle.
     private static Decision ask(DecisionContext d, ClusterView view, Duration lasts) {
         FailsafeList list = view.failsafe().value();
         Set<Peer> voters =
@@ -104,13 +104,14 @@ public final class Votes {
                 new Decision.AskVotes(Rule.ASK_VOTES, voters, lasts), Decision.namesOf(voters));
     }
 
-    /// A member whose server does not run, such as the held standby of a major upgrade, reports no
-    /// position but can vote.
+    /// Whether the member's agent runs without a server, as on the held standby of a major upgrade. Such a member
+    /// reports no position but can vote.
     private static boolean hasOnlyAnAgent(@Nullable MemberStatus member) {
         return member != null && !member.isRunning();
     }
 
-    /// All votes must be binding at the same time, so they must arrive quickly.
+    /// Whether a majority has voted for this member. All votes must be binding at the same time, so late ones are
+    /// ignored.
     private static boolean isElected(
             DecisionContext d,
             FailsafeList list,

@@ -52,8 +52,9 @@ public final class ConnectionRules {
         return d.begin(Rule.RESTART_HUNG, Demotion.STOP_IMMEDIATELY);
     }
 
-    /// With a `primary_start_timeout` of 0, a crash causes an immediate failover, but one slow
-    /// response must not. A quarter of the timeout is reserved for detecting the failure.
+    /// Whether the server has accepted no connections for too long. With a `primary_start_timeout` of 0, a crash causes
+    /// an immediate failover, but one slow response must not. A quarter of the timeout is reserved for detecting the
+    /// failure.
     private static boolean isHung(DecisionContext d) {
         Duration start = d.seen.settings().primaryStartTimeout();
         ServerHealth.ConnectionFailure failure = d.seen.health().connections();

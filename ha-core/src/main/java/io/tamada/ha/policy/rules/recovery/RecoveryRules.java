@@ -41,8 +41,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     /// How long a demoted member waits for a new leader before it starts without one.
     private static final Duration SUCCESSION = Duration.ofSeconds(3);
 
-    /// The same after a switchover in quorum mode. A successor that has lost another standby needs
-    /// this member's position as a vote, and only a running server reports one.
+    /// The shorter wait after a switchover in quorum mode. A successor that has lost another standby needs this
+    /// member's position as a vote, and only a running server reports one.
     private static final Duration SUCCESSION_BY_VOTES = Duration.ofSeconds(1);
 
     private static final Duration SOON = Duration.ofMillis(500);
@@ -197,8 +197,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         return d.startStandby(Rule.START_TO_PROMOTE, Upstream.none(), false);
     }
 
-    /// With `primary_start_timeout: 0`, or if the server keeps crashing, a healthy member takes
-    /// over immediately.
+    /// Releases the lease if a healthy member can take over. This applies with `primary_start_timeout: 0`, or if the
+    /// server keeps crashing.
     private @Nullable Decision handOver(SuccessionRules.Answer successors) {
         return switch (successors) {
             case SuccessionRules.Answer.Ask(Decision question) -> question;
@@ -224,8 +224,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
             return repair;
         }
         Upstream wanted = Upstreams.wanted(d, view, leader);
-        // pg_rewind leaves no label if it has found nothing to do, which does not refute the
-        // comparison.
+        // pg_rewind writes no backup_label if it found nothing to do. That does not disprove the divergence that the
+        // comparison found.
         boolean unchanged =
                 d.memory.rewind instanceof RewindState.Rewound
                         && !stopped.backupLabel()
@@ -233,8 +233,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         if (!unchanged && !SharedHistory.isInDoubt(d, wanted)) {
             return d.startStandby(Rule.START_STANDBY, wanted, false, Upstreams.name(wanted));
         }
-        // The data is compared again when the task ends. A backup may need a stream to finish its
-        // start.
+        // The server starts without an upstream, and the data is compared again when the task ends. The timeout for a
+        // backup is short, because it may need a stream to finish its start.
         Duration timeout = stopped.backupLabel() ? RETRY : d.startTimeout();
         return d.begin(
                 Rule.START_STANDBY,
@@ -242,8 +242,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
                 Upstreams.name(Upstream.none()));
     }
 
-    /// Compares and rewinds data that may have diverged before a server starts on it. After a start
-    /// it might never start again.
+    /// Compares and rewinds data that may have diverged, before a server is started on it. A start on diverged data
+    /// might leave it unable to start again.
     ///
     /// @param leader null for the leader of a standby cluster
     private @Nullable Decision repair(@Nullable MemberName leader) {
@@ -261,9 +261,9 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         return RewindRules.decide(d, view, leader);
     }
 
-    /// The recovery writes WAL, after which data from a disk snapshot would seem to be ahead in the
-    /// election. A standby recovers without writing. If the DCS has gone back too, only the other
-    /// members know how far that WAL reached.
+    /// Runs crash recovery in single-user mode, unless the data has lost WAL. That recovery writes WAL, after which
+    /// data from a disk snapshot would seem to be ahead in the election; a standby recovers without writing. If the DCS
+    /// was restored too, only the other members know how far the WAL had reached.
     private @Nullable Decision recover() {
         Set<MemberName> starting = RecordCheck.stillStarting(d);
         // One response is enough: a longer wait would let the standbys elect without this data.
@@ -292,15 +292,15 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         return d.begin(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
     }
 
-    /// Single-user recovery writes a checkpoint past the fork point, and so forces a rewind of data
-    /// that may need none. Without it the server starts with no upstream, and is compared once it
-    /// has replayed its WAL. From an archive it could get the new timeline before that.
+    /// Whether single-user recovery may be skipped. It writes a checkpoint past the fork point, and so forces a rewind
+    /// of data that may need none. If it is skipped, the server starts without an upstream and is compared once it has
+    /// replayed its WAL. That is unsafe with an archive, from which it could get the new timeline first.
     private boolean mayFollowUnrecovered() {
         return d.anotherLeads(view) && !d.standbyCluster() && !d.seen.data().readsArchive();
     }
 
-    /// The fork point is known once the leader is promoted. The wait is short, because it delays
-    /// the recovery of data that has diverged.
+    /// Waits for the leader's promotion, which determines the fork point. The wait is short, because it delays the
+    /// recovery of data that has diverged.
     private @Nullable Decision awaitPromotion() {
         return RewindRules.canAnswer(view, Upstreams.authority(d, view, view.leaderName()))
                         || d.hasLasted(d.memory.waits.waiting(), SUCCESSION)
@@ -316,7 +316,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
                 && Timelines.relationToLeader(view, mine, end) == Relation.CONTAINED;
     }
 
-    /// A crashed primary must be consistent before it can be compared and rewound.
+    /// Whether the data is that of a crashed primary, which must be consistent before it can be compared and rewound.
     private boolean needsCrashRecovery() {
         ControlData control = stopped.control();
         if (control == null || d.memory.start.crashRecoveryTried() || stopped.backupLabel()) {

@@ -106,7 +106,7 @@ public final class RewindRules {
             case Divergence.Diverged(String reason, boolean rewindable) -> {
                 boolean repairable = rewindable && !Problems.isOnLaterTimeline(d.seen);
                 d.memory.rewind = new RewindState.Needed(reason, repairable);
-                // The waits for the repair count from here, and not from the election.
+                // The waits for the repair are measured from now, and not from the election.
                 d.memory.waits = d.memory.waits.waits(d.seen, false);
             }
             // The standby may start. It can be compared afterwards, and is harmless until then.
@@ -116,9 +116,8 @@ public final class RewindRules {
         return null;
     }
 
-    /// A stopped server waits for a limited time, because a rewind would have to stop it again. It
-    /// then starts without an upstream, so that it serves reads and can take over if the promotion
-    /// fails.
+    /// Makes a stopped server wait for the leader's promotion for a limited time, because a rewind would have to stop
+    /// it again. It then starts without an upstream, so that it serves reads and can take over if the promotion fails.
     static @Nullable Decision waitForLeader(DecisionContext d) {
         String problem = "the leader is not running as a primary yet";
         d.because(UNDECIDED + problem);
@@ -178,9 +177,9 @@ public final class RewindRules {
         return null;
     }
 
-    /// A member of a standby cluster is rewound to the source, but streams from its leader. It
-    /// therefore waits until that leader has left the abandoned timeline. This also covers a
-    /// demotion from its first instant, before the primary has recorded the [SiteHandover].
+    /// Whether the standby leader must be rewound before this member. A member of a standby cluster is rewound to the
+    /// remote source, but streams from its leader, so it waits until that leader has left the abandoned timeline. This
+    /// also covers the start of a demotion, before the primary has recorded the [SiteHandover].
     private static boolean leaderGoesFirst(DecisionContext d, ClusterView view) {
         MemberStatus leader = view.leaderMember();
         if (!d.standbyCluster() || !d.anotherLeads(view)) {
@@ -193,9 +192,9 @@ public final class RewindRules {
                         && leader.timeline().equals(d.seen.postgres().timeline()));
     }
 
-    /// PostgreSQL compares timelines by number. It would neither rewind nor refuse to stream, and
-    /// would corrupt the data. This member must therefore be reinitialized before it follows the
-    /// leader.
+    /// Handles data that has the leader's timeline number from another promotion. PostgreSQL compares timelines by
+    /// number, so it would neither rewind nor refuse to stream, and would corrupt the data. This member must therefore
+    /// be reinitialized before it follows the leader.
     private static Decision sameNumberedBranch(DecisionContext d, Upstream source, String reason) {
         if (Problems.mayCloneUnrewindable(d.seen)) {
             return reinitialize(d, Rule.CLONE_DIVERGED, source, reason);
@@ -217,7 +216,7 @@ public final class RewindRules {
         return null;
     }
 
-    /// If the source has just refused a copy, the retry waits.
+    /// Starts a reinitialization, or waits if one from the same source has just failed.
     public static Decision reinitialize(
             DecisionContext d, Rule rule, Upstream source, String reason) {
         PostgresTask task = new PostgresTask.Reinitialize(source, false);
@@ -238,7 +237,8 @@ public final class RewindRules {
                 : d.holdFor(Durations.shorter(left, d.loopWait()), rule, failed.problem());
     }
 
-    /// Before its first checkpoint a promoted leader's control file still shows the old timeline.
+    /// Whether the leader has completed its first checkpoint after promotion. Until then its control file still shows
+    /// the old timeline.
     private static boolean hasCheckpointed(@Nullable MemberStatus leader) {
         return leader == null || !Boolean.FALSE.equals(leader.checkpointAfterPromote());
     }

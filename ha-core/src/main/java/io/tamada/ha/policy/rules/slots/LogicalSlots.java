@@ -57,7 +57,8 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         SlotCopy attempt = attempt(missing, standby.server().postmasterStart());
         SlotCopy last = d.memory.standby.slotCopy();
         boolean claimed = d.memory.requests.awaitsRestartTurn();
-        // A copy waits for the consumer's WAL, and meanwhile the member refuses a reinitialization.
+        // A copy would wait for WAL that this standby does not receive, and the member would refuse a reinitialization
+        // meanwhile.
         if (!claimed && !standby.isStreaming() && !hasWalOf(missing)) {
             return d.pass(
                     "logical slots %s are missing; this standby lacks the WAL of their consumers"
@@ -69,7 +70,8 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
                             .formatted(missing));
         }
         Upstream source = Upstreams.ofMember(leader);
-        // A copy that would fail must not cost this member its synchronous duty.
+        // The slots are checked first, so that this member does not leave the synchronous standbys for a copy that
+        // would fail.
         if (!claimed) {
             if (!(d.outcome(Rule.CHECK_LOGICAL_SLOTS)
                     instanceof Outcome.OfOrder(OrderResult result))) {
@@ -113,14 +115,14 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         return new SlotCopy(all, d.seen.now(), postmasterStart, anyNew ? 0 : restarts);
     }
 
-    /// One cycle, increasing with repeated restarts for the same slots.
+    /// Returns the delay before the next attempt: one cycle, which grows with repeated restarts for the same slots.
     private Duration pause(SlotCopy attempt) {
         long cycles = 1L << Math.clamp(attempt.restarts() - 1, 0, 10);
         return Durations.shorter(d.loopWait().multipliedBy(cycles), PAUSE_MAX);
     }
 
-    /// A copied slot is safe to use only after the leader retains, for this standby, what the copy
-    /// needs.
+    /// Checks whether the copied slots are safe to use. They are safe only once the leader retains, for this standby,
+    /// the catalog rows that they need.
     ///
     /// @return null if all copies are safe, or the leader cannot be queried now
     public @Nullable Decision prove() {
@@ -162,8 +164,7 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
                     || position.isZero()) {
                 continue;
             }
-            // A copy that differs from the definition is replaced only if the leader's slot does
-            // not.
+            // A copy that differs from the definition is replaced only if the leader's slot matches the definition.
             if (here == null
                     || here.lost()
                     || !SlotComparison.isOfKind(declared, here)

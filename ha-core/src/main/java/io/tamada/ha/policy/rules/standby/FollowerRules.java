@@ -61,8 +61,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         };
     }
 
-    /// A standby that needs more WAL to become consistent would wait forever for an upstream that
-    /// is no longer the leader.
+    /// Changes the upstream of a standby that is still starting. If it needs more WAL to become consistent, it would
+    /// wait forever for an upstream that is no longer the leader.
     private @Nullable Decision starting(LocalPostgres.Starting starting) {
         Upstream wanted = Upstreams.wanted(d, view, leader);
         boolean waitsElsewhere =
@@ -113,10 +113,10 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                 () -> moves ? repoint(d, wanted) : new MissingWalRules(d, view, leader).decide());
     }
 
-    /// Schedules a comparison before a change of the upstream, because the last one was with an
-    /// earlier leader.
+    /// Schedules a timeline comparison before the upstream is changed, because the last comparison was with an earlier
+    /// leader.
     ///
-    /// @return whether that must wait for the leader's promotion
+    /// @return whether the comparison must wait for the leader's promotion
     private boolean demandProof(Upstream wanted) {
         if (wanted.isNone()
                 || !d.notYet(Rule.FOLLOW)
@@ -132,7 +132,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     }
 
     private Decision awaitComparison() {
-        // Commits may wait for this standby, but each comparison is a login.
+        // Polling is fast at first because commits may wait for this standby, but slow once a comparison has run,
+        // because each one opens a connection to the leader.
         Duration again =
                 d.notYet(Rule.COMPARE_WITH_LEADER)
                                 && !d.hasLasted(d.memory.waits.waiting(), SETTLING)
@@ -147,8 +148,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                                 "timelines must be compared before streaming starts"));
     }
 
-    /// PostgreSQL 14 and later pauses replay when a parameter is lower than on the primary. A
-    /// delayed standby stays paused, because an operator pauses it to rescue data.
+    /// Resumes paused WAL replay. PostgreSQL 14 and later pauses replay when a parameter is lower than on the primary.
+    /// A delayed standby stays paused, because an operator pauses it to rescue data.
     private @Nullable Decision resumeReplay(LocalPostgres.Standby standby) {
         if (standby.replayPaused()
                 && !d.seen.facts().delaysReplay()
@@ -163,9 +164,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     /// Schedules a timeline comparison if the leader is on a newer timeline or another branch, or
     /// streaming does not start.
     private void suspectNewTimeline(LocalPostgres.Standby standby) {
-        // The leader's key shows another branch before the promotion. A stream does not refute
-        // that: a
-        // diverged standby receives the rest of its timeline again and again.
+        // The leader's member key shows another branch even before the promotion. An open stream does not disprove
+        // that, because a diverged standby receives the rest of its timeline again and again.
         boolean elsewhere =
                 Timelines.relationToLeader(view, d.seen.data().lineage(), standby.position())
                         .isDiverged();
@@ -208,7 +208,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         return null;
     }
 
-    /// Whether commits may depend on this standby now. After a failover none does.
+    /// Whether this standby streams from the current primary, so that commits may depend on it. Right after a failover
+    /// no standby does.
     private static boolean streamsFromPrimary(DecisionContext d) {
         MemberStatus leader = d.storedView().leaderMember();
         return leader != null
@@ -248,8 +249,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                 next, d.standbyCluster() ? Rule.FOLLOWS_STANDBY_LEADER : Rule.FOLLOWS, leader);
     }
 
-    /// After a change the member runs cycles more often, so that other members see the result
-    /// quickly.
+    /// Returns the time until the next cycle. Cycles run more often after a change, so that other members see the
+    /// result quickly.
     private Duration nextCycleDelay(boolean settled) {
         d.memory.waits = d.memory.waits.settles(d.seen, settled);
         return settled
@@ -257,8 +258,8 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                 : d.hasLasted(d.memory.waits.unsettled(), SETTLING) ? SOON : VERY_SOON;
     }
 
-    /// Whether the standby streams on the leader's timeline and is no copy that catches up, or has
-    /// no upstream.
+    /// Whether the standby is in a steady state: it should have no upstream, or it streams on the leader's timeline and
+    /// is not a copy that is still catching up.
     private boolean isSettled() {
         if (!(d.seen.postgres() instanceof LocalPostgres.Standby standby)
                 || Upstreams.wanted(d, view, leader).isNone()) {

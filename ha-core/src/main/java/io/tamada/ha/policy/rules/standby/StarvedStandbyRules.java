@@ -46,7 +46,7 @@ public final class StarvedStandbyRules {
             d.memory.rewind = d.memory.rewind.suspect();
         }
 
-        // A member that reads the archive is always behind.
+        // A member tagged nostream is not bypassed: it reads the archive, and is always behind.
         if (until == null
                 && source != null
                 && !source.tags().noStream()

@@ -59,8 +59,7 @@ public record SyncRules(DecisionContext d, ClusterView view) {
                 return new SyncStep.Await(expected + " to connect");
             }
         }
-        // No member can be promoted under a key without standbys, so the first key already lists
-        // them.
+        // No member can be promoted while `/sync` lists no standbys, so the first write of the key already lists them.
         SyncState from =
                 key.isActive() || found.active().isEmpty()
                         ? key
@@ -89,8 +88,9 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         return returning.isEmpty() ? step : new SyncStep.Await(returning + " to catch up");
     }
 
-    /// Strict mode keeps waiting for its last standbys, but those of an excluded site must not
-    /// acknowledge. The others stay in the key only if each of them has every commit.
+    /// Removes the standbys of sites that `synchronous_cross_site` excludes from the key. Strict mode keeps waiting for
+    /// its last standbys, but these must not acknowledge commits. The others stay in the key only if each of them has
+    /// every commit.
     private SyncState withoutExcludedSites(SyncState key) {
         SiteOrder sites = SiteOrder.of(d);
         Set<MemberName> rest = new TreeSet<>(key.standbys());
@@ -125,7 +125,7 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         };
     }
 
-    /// Versions before 10 would not restart with `ANY` in their configuration.
+    /// Updates the timeouts of stalled synchronous standbys, and warns about those that are replaced.
     private void noteStalls(LocalPostgres.Primary p) {
         Stalls.Update update =
                 d.memory
@@ -167,7 +167,7 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         return null;
     }
 
-    /// Returns the value from the user's own parameters.
+    /// Returns `synchronous_standby_names` as the user has configured it.
     private String ownNames() {
         ConfigDocument own = d.seen.settings().document().section("postgresql", "parameters");
         return Objects.toString(own.at("synchronous_standby_names"), "");

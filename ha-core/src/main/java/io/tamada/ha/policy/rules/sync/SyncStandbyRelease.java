@@ -11,8 +11,8 @@ import io.tamada.ha.policy.rules.DecisionContext;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Has a synchronous standby removed from the synchronous set before it stops, so that commits do
-/// not wait for it.
+/// Asks the leader to remove this member from the synchronous standbys before it stops, so that commits do not wait for
+/// it.
 public final class SyncStandbyRelease {
 
     private static final Duration SOON = Duration.ofMillis(200);
@@ -21,8 +21,8 @@ public final class SyncStandbyRelease {
 
     private SyncStandbyRelease() {}
 
-    /// Whether a rewind or a new copy must wait, because another standby could not be elected
-    /// without this member's position. The leader ends that once the other standby streams.
+    /// Whether a rewind or a reinitialization must wait, because another standby could not be elected without this
+    /// member's position. The leader removes this member from `/sync` once the other standby streams.
     ///
     /// @param since when the wait began; null if it has not
     public static boolean keepsData(DecisionContext d, ClusterView view, @Nullable Long since) {
@@ -30,7 +30,7 @@ public final class SyncStandbyRelease {
         return sync.lists(d.me())
                 && !d.hasLasted(since, KEEP_DATA_MAX)
                 && view.members().values().stream()
-                        // One that is stopped without an alarm is being started or rewound.
+                        // A member that is stopped and has no alarm is being started or rewound.
                         .filter(other -> other.isRunning() || !hasServerAlarm(other))
                         .filter(other -> !other.tags().noSync())
                         .map(MemberStatus::name)
@@ -38,7 +38,7 @@ public final class SyncStandbyRelease {
                         .anyMatch(other -> sync.quorum() > 0 || !sync.lists(other));
     }
 
-    /// Other alarms do not keep a server from starting.
+    /// Whether the member has an alarm that keeps its server from running.
     private static boolean hasServerAlarm(MemberStatus member) {
         return member.alarms().stream().anyMatch(Alarm::disablesMember);
     }

@@ -36,7 +36,7 @@ record Actions(DecisionContext d, ClusterView view) {
 
     private static final Duration RETRY_MAX = Duration.ofSeconds(5);
 
-    /// An interrupted rewind leaves no usable data, so it gets this long.
+    /// How long a running rewind may take before it is cancelled. An interrupted rewind leaves no usable data.
     private static final Duration REWIND_WAIT = Duration.ofMinutes(2);
 
     UpgradeView upgrade() {
@@ -72,7 +72,7 @@ record Actions(DecisionContext d, ClusterView view) {
 
     // ---- waiting
 
-    /// Ends the cycle without a change of the activity.
+    /// Ends the cycle without changing the activity that the member's status shows.
     static Decision again(Duration after) {
         return new Decision.Hold(Rule.MAJOR_UPGRADE, after);
     }
@@ -81,7 +81,7 @@ record Actions(DecisionContext d, ClusterView view) {
         return blocked("waiting for " + what, SOON);
     }
 
-    /// Waits for the leader's work, however long it takes: a leader that stalls raises the alarm.
+    /// Waits for the leader's work without raising an alarm, because the leader raises one itself if it stalls.
     Decision awaitLeader(String what) {
         if (!d.seen.anotherLeads(d.seen.viewOrEmpty())) {
             return await(what);
@@ -110,7 +110,7 @@ record Actions(DecisionContext d, ClusterView view) {
         return result(task.title()) instanceof TaskResult.Succeeded;
     }
 
-    /// Returns why a step has failed for good; otherwise null.
+    /// Returns why a step has failed permanently; null if it has not.
     @Nullable String failure(UpgradeTask task) {
         return result(task.title()) instanceof TaskResult.Failed(String problem, boolean retry)
                         && !retry
@@ -142,7 +142,7 @@ record Actions(DecisionContext d, ClusterView view) {
                         () -> d.begin(rule, task));
     }
 
-    /// Doubles the delay before each repetition, which does not count as progress.
+    /// Delays the retry of a step, for twice as long each time. Retries are not reported as progress.
     private @Nullable Decision backOff(String title, String activity) {
         UpgradeState.Attempt last = d.memory.upgrade.attempts().get(title);
         if (last == null) {
@@ -161,7 +161,7 @@ record Actions(DecisionContext d, ClusterView view) {
         return d.hasElapsed(last.atNanos(), delay) ? null : wait;
     }
 
-    /// Returns null once no task and no server runs.
+    /// Cancels the running task and stops the server; returns null once neither is running.
     @Nullable Decision stop(Rule rule, PostgresTask stop) {
         if (d.seen.task() instanceof TaskView.Running(PostgresTask task, _, boolean cancelled)) {
             if (task instanceof Stop) {
@@ -178,7 +178,7 @@ record Actions(DecisionContext d, ClusterView view) {
 
     // ---- the DCS
 
-    /// Whether the rule has not failed to write in this cycle, which would make the view outdated.
+    /// Whether the rule may write. After a failed write in this cycle it may not, because the view may be outdated.
     boolean mayWrite(Rule rule) {
         return d.notYet(rule) || d.applied(rule);
     }
@@ -197,7 +197,8 @@ record Actions(DecisionContext d, ClusterView view) {
         return write(Rule.UPGRADE_ABANDONED, record.abandoned(reason), reason);
     }
 
-    /// A member outside the plan reports only to a successor, so that the record does not grow.
+    /// Writes this member's progress to the upgrade record. A member outside the plan reports only that it has stopped
+    /// for a takeover, so that the record does not grow.
     @Nullable Decision report(UpgradeRecord record, Progress reached) {
         boolean listed =
                 reached == Progress.STOPPED
@@ -215,7 +216,8 @@ record Actions(DecisionContext d, ClusterView view) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    /// Returns null once the lease is held, and the record has been read since it was granted.
+    /// Acquires the lease; returns null once it is held and the upgrade record has been read again since it was
+    /// granted.
     @Nullable Decision acquire() {
         if (d.seen.lease() != null) {
             return d.granted(Rule.UPGRADE_ACQUIRES) ? again(AT_ONCE) : null;
@@ -227,8 +229,8 @@ record Actions(DecisionContext d, ClusterView view) {
         return d.acquire(Rule.UPGRADE_ACQUIRES, LeaseRequest.Mode.IF_FREE);
     }
 
-    /// Stops the server, and then frees a leader key that has this member's name. No position is
-    /// published, because it may be one of the other version.
+    /// Stops the server, and then releases a leader key that names this member. No WAL position is published, because
+    /// it may belong to the other major version.
     @Nullable Decision giveUpKey() {
         return view.leader().isHeldBy(d.me()) && d.notYet(Rule.UPGRADE_RELEASES)
                 ? d.first(

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param leads whether this member is the primary, holds the lease and has nothing else to do
 record BackgroundRules(DecisionContext d, Actions act, UpgradeRecord record, boolean leads) {
 
-    /// Returns null if nothing is to be done until the record changes.
+    /// Returns the next decision; null if there is nothing to do until the upgrade record changes.
     @Nullable Decision decide() {
         return switch (record.phase()) {
             case PREPARING -> leads ? prepare() : null;
@@ -63,7 +63,8 @@ record BackgroundRules(DecisionContext d, Actions act, UpgradeRecord record, boo
                 : null;
     }
 
-    /// A failover may have lost the recorded commit.
+    /// Makes the first commit on the new version and records its position. This is repeated if a failover has lost the
+    /// recorded commit.
     private @Nullable Decision commit() {
         if (!leads
                 || !act.upgrade().hasNewVersion()
@@ -79,8 +80,8 @@ record BackgroundRules(DecisionContext d, Actions act, UpgradeRecord record, boo
                 : act.run(UpgradeTask.COMMIT);
     }
 
-    /// Old data whose table files the new version uses can never be started again. If this fails,
-    /// the clean-up reports it.
+    /// Removes old data whose table files are linked into the new version, because it can never be started again. If
+    /// this fails, the clean-up reports it.
     private @Nullable Decision free() {
         return isLinked() && act.result(UpgradeTask.FREE.title()) == null
                 ? act.run(UpgradeTask.FREE)
@@ -113,8 +114,8 @@ record BackgroundRules(DecisionContext d, Actions act, UpgradeRecord record, boo
                 };
     }
 
-    /// Intact old data stays until its replacement has a new commit, and the catalogs until every
-    /// standby that is present has copied them.
+    /// Removes the files that the upgrade has left. Intact old data is kept until the new data has replayed the first
+    /// commit. The catalogs are kept until every standby that is present has copied them.
     private @Nullable Decision cleanUp() {
         if (record.phase() != Phase.FINISHED) {
             return null;
@@ -136,8 +137,8 @@ record BackgroundRules(DecisionContext d, Actions act, UpgradeRecord record, boo
                 : null;
     }
 
-    /// To the failover rules this member is empty, but the data that it has set aside may be the
-    /// cluster's last.
+    /// Reports the wait for a leader to clone from. The failover rules see this member as empty, but the data that it
+    /// has set aside may be the cluster's last copy.
     private @Nullable Decision awaitSource() {
         boolean setAside =
                 record.phase() == Phase.ROLLED_BACK

@@ -23,10 +23,12 @@ import org.jspecify.annotations.Nullable;
 /// The rules of a member that has the old version while the cluster moves to the new one.
 record StandbyRules(DecisionContext d, Actions act, UpgradeRecord record) {
 
-    /// How long a standby replays before it gives up its table files.
+    /// How long a standby may take to replay the shutdown checkpoint. After that it is cloned instead of reusing its
+    /// table files.
     private static final Duration REPLAY_WAIT = Duration.ofMinutes(2);
 
-    /// A member outside the plan is left alone until the upgrade is certain.
+    /// Stops at the shutdown checkpoint and waits for the leader. A member outside the plan keeps running until the new
+    /// primary is about to start.
     Decision awaitLeader() {
         boolean opening = record.phase() == Phase.OPENING;
         return d.first(
@@ -73,7 +75,8 @@ record StandbyRules(DecisionContext d, Actions act, UpgradeRecord record) {
                                 : act.run(UpgradeTask.PARK));
     }
 
-    /// After a takeover, a standby may have replayed more than its last restart point shows.
+    /// Whether this standby stopped exactly at the shutdown checkpoint. After a takeover this is never assumed, because
+    /// a standby may have replayed more than its last restartpoint shows.
     private boolean isAtCheckpoint() {
         LocalState.Work work = act.local().work();
         Checkpoint own = work == null ? null : work.checkpoint();
@@ -116,7 +119,8 @@ record StandbyRules(DecisionContext d, Actions act, UpgradeRecord record) {
         if (isAtCheckpoint() && role() != Role.CLONE && act.failure(UpgradeTask.LINK) == null) {
             return act.run(UpgradeTask.LINK);
         }
-        // A delayed standby would replay the first commit late, unless its copy has it.
+        // The clone waits for the first commit. A delayed standby would replay that commit late unless its copy already
+        // has it.
         return act.hasPrimary() && (record.firstCommit() != null || record.analyzed())
                 ? act.run(UpgradeTask.SET_ASIDE)
                 : act.await("a primary to clone");

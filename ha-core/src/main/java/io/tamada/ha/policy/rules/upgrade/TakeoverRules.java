@@ -32,13 +32,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The rules that start a primary of the other version: the upgraded leader, or the successor of a
-/// takeover. The record names that member, so there is no election.
+/// The rules that start a primary of the other major version: the upgraded leader, or the successor in a takeover. The
+/// upgrade record names that member, so there is no election.
 record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
     private static final Duration START_ATTEMPT = Duration.ofMinutes(1);
     private static final PostgresTask START_PRIMARY = new PostgresTask.StartPrimary(START_ATTEMPT);
 
-    /// Starts the data that `pg_upgrade` has made.
+    /// Starts the new primary on the data that `pg_upgrade` has created.
     Decision open() {
         LocalState.Work work = act.local().work();
         if (work == null || work.stage() != Stage.SWAPPED || !act.upgrade().hasNewVersion()) {
@@ -104,7 +104,8 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
                         () -> act.blocked("the old data is missing", Actions.SOON));
     }
 
-    /// Needs every member's report, or the end of any lease under which an absent one was fenced.
+    /// Waits until every member has reported that its server has stopped. For an absent member that has fencing, the
+    /// expiry of any lease that it could hold is sufficient.
     private @Nullable Decision awaitFencing() {
         List<MemberName> unknown = UpgradeCommands.notStopped(record, act.view());
         if (unknown.isEmpty() || (!record.unfenced() && act.isUnledForTtl())) {
@@ -136,16 +137,16 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
                 });
     }
 
-    /// After discarded commits the step also removes the logical slots, which a running standby
-    /// would keep.
+    /// Runs the announce step. If commits were discarded, the step also removes the logical slots, so a running standby
+    /// is stopped first because it would keep them.
     private Decision announce() {
         boolean stops =
                 !record.isLossless() && !(d.seen.postgres() instanceof LocalPostgres.Primary);
         return d.first(() -> stops ? stop() : null, () -> act.run(UpgradeTask.ANNOUNCE));
     }
 
-    /// Makes the DCS describe the other cluster, whose only member with all commits is this one.
-    /// `/initialize` is last, so it shows that the other keys have been changed.
+    /// Rewrites the keys in the DCS for the cluster of the other major version, in which only this member has all
+    /// commits. `/initialize` is written last, so it shows that the other keys have been changed.
     private @Nullable Decision switchKeys() {
         ClusterView view = act.view();
         Rule rule = Rule.UPGRADE_SWITCHES_KEY;
@@ -170,8 +171,8 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
                 : d.overwrite(rule, new DcsEntry.Initialize(record.target()), "initialize");
     }
 
-    /// Even a former primary begins a timeline, because an absent member may have more of the last
-    /// one.
+    /// Starts the successor as a standby and promotes it. Even a former primary begins a new timeline, because an
+    /// absent member may have more WAL on the previous one.
     private Decision promote() {
         return switch (d.seen.postgres()) {
             case LocalPostgres.Primary _ -> act.advance(record.takenOver());

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides what a member does about a major upgrade.
 ///
-/// One write to the record, [Phase#OPENING], separates the two versions. Before it any member may
-/// give the upgrade up, and nothing is lost. After it the old data never leads, except by a
-/// takeover, which first stops the other version everywhere.
+/// The point of no return is the write of [Phase#OPENING] to the upgrade record. Before it, any member may roll the
+/// upgrade back and nothing is lost. After it, a member with the old data becomes the leader only in a takeover, which
+/// first stops the other version on all members.
 public final class UpgradeRules {
     private final DecisionContext d;
     private final ClusterView view;
@@ -47,9 +47,9 @@ public final class UpgradeRules {
         upgrade = d.seen.upgrade();
     }
 
-    /// Decides instead of the failover rules.
+    /// Decides in place of the failover rules while the upgrade suspends them.
     ///
-    /// @return null unless those are suspended
+    /// @return null if the failover rules are not suspended
     public static @Nullable Decision instead(DecisionContext d) {
 
         if (!d.memory.upgrade.suspended()) {
@@ -63,7 +63,7 @@ public final class UpgradeRules {
 
     /// Decides when the failover rules have nothing left to do.
     ///
-    /// @return an action, or their wait, which may be shorter
+    /// @return an action, or the given wait, possibly shortened
     public static Decision beside(DecisionContext d, Decision.Hold hold) {
         ClusterView view = d.seen.view();
         UpgradeView upgrade = d.seen.upgrade();
@@ -113,8 +113,8 @@ public final class UpgradeRules {
                 this::phase);
     }
 
-    /// A lease that was acquired without an election must be regained as after a restart of the
-    /// agent.
+    /// Hands control back to the failover rules. A lease that was acquired without an election is dropped, and must be
+    /// reacquired as after a restart of the agent.
     private Decision resume() {
         if (d.seen.lease() != null
                 && d.memory.lease.isDoubted()
@@ -126,7 +126,7 @@ public final class UpgradeRules {
         return d.holdFor(Actions.AT_ONCE, Rule.UPGRADE_RESUMES_FAILOVER);
     }
 
-    /// The usual rules would publish a position, which may be one of the other version.
+    /// Shuts the agent down without publishing a WAL position, which may belong to the other major version.
     private @Nullable Decision leave() {
         if (!d.seen.leaving()) {
             return null;
@@ -148,7 +148,8 @@ public final class UpgradeRules {
                         why);
     }
 
-    /// A primary is kept or stopped as usual. No server is started to serve reads.
+    /// Handles an unreachable DCS. A primary is kept running or stopped as usual, but no server is started to serve
+    /// reads.
     private @Nullable Decision outage() {
         if (!(d.seen.store() instanceof StoreAnswer.Silent(String problem))) {
             d.memory.steppingDown = null;
@@ -159,7 +160,7 @@ public final class UpgradeRules {
                 : act.blocked("the DCS is unreachable", Actions.SOON);
     }
 
-    /// Whatever the phase is, a server accepts writes only under the lease and its guard.
+    /// Ensures in every phase that a server accepts writes only while it holds the lease and fencing is active.
     private @Nullable Decision fence() {
         boolean mine = view.leader().isHeldBy(d.me());
         if (d.seen.lease() != null && !mine) {
@@ -180,8 +181,9 @@ public final class UpgradeRules {
                 : null;
     }
 
-    /// In a pause an operator may start a server by hand, which would outdate the shutdown
-    /// checkpoint.
+    /// Rolls back an upgrade that has not reached the point of no return, if its leader has lost the lease or the
+    /// cluster is paused. In maintenance mode an operator may start a server manually, which would make the shutdown
+    /// checkpoint outdated.
     private @Nullable Decision abandon() {
         UpgradeRecord record = upgrade.record();
         if (record == null || !record.phase().isTentative()) {
@@ -201,8 +203,8 @@ public final class UpgradeRules {
         return d.paused() ? act.abandon(record, "the cluster was paused") : null;
     }
 
-    /// A pause disarms the lease guard, and an agent that is stopped then leaves its server
-    /// running. That is recorded for as long as a takeover is possible.
+    /// Records in the upgrade record whether fencing is suspended, for as long as a takeover is possible. Maintenance
+    /// mode disarms the lease guard, and an agent that is stopped then leaves its server running.
     private @Nullable Decision trackFencing(boolean leads) {
         UpgradeRecord record = upgrade.record();
         if (record == null || record.newId() == null || record.unfenced() == d.paused()) {
@@ -220,7 +222,7 @@ public final class UpgradeRules {
                 : null;
     }
 
-    /// Waits for the running step, and cancels a long one that a rollback has overtaken.
+    /// Waits for the running step, and cancels a long one if the phase has changed, as in a rollback.
     private @Nullable Decision superviseStep() {
         UpgradeView.Run run = upgrade.running();
         if (run == null) {
@@ -303,8 +305,8 @@ public final class UpgradeRules {
         };
     }
 
-    /// Upgraded data stays in place until there is a primary to clone. A member that will have the
-    /// old data keeps its lease.
+    /// Undoes the upgrade on this member. Upgraded data stays in place until there is a primary to clone. A member that
+    /// gets its old data back keeps its lease.
     private Decision rolledBack(UpgradeRecord record) {
         boolean losesData = !record.isLossless() && upgrade.hasNewVersion();
         return d.first(

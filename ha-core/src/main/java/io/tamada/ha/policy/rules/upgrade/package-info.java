@@ -1,4 +1,4 @@
-/// The rules of a major upgrade. They use the failover rules, which do not know them.
+/// The rules of a major upgrade. They call the failover rules, which do not depend on them.
 @NullMarked
 package io.tamada.ha.policy.rules.upgrade;
 
