@@ -30,6 +30,8 @@ public record BootstrapState(Phase phase, @Nullable IdleClaim idleClaim, Founder
         FAILED
     }
 
+    /// The revision of an initialize key whose bootstrap appears abandoned.
+    ///
     /// @param sinceNanos since when no member has appeared to be bootstrapping
     public record IdleClaim(Revision claim, long sinceNanos) {}
 

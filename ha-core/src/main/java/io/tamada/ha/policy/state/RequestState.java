@@ -27,6 +27,8 @@ public record RequestState(
 
     public static final RequestState NONE = new RequestState(null, null, null, null, null);
 
+    /// A switchover or failover request, and how far the leader has prepared it.
+    ///
     /// @param sinceNanos when this member first saw the request
     /// @param mark the position that the standbys must replay, while the leader waits for them; otherwise null
     /// @param joining the candidate, once the leader has begun to make it a synchronous standby; otherwise null

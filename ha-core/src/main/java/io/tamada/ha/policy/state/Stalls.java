@@ -26,6 +26,8 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
     /// How long a replaced standby must stay caught up before its priority or site can make it synchronous again.
     private static final Duration HOLD_DOWN = Duration.ofSeconds(30);
 
+    /// A standby whose acknowledged position has stopped moving.
+    ///
     /// @param acknowledged the position at which the standby has stopped
     /// @param needed the primary's position when the wait began
     public record Stall(Lsn acknowledged, Lsn needed, long sinceNanos) {}

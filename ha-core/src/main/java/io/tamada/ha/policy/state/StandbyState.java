@@ -26,6 +26,8 @@ public record StandbyState(
     public static final StandbyState NONE =
             new StandbyState(StreamMemory.NONE, null, null, null, null, Supply.UNPROVEN, null);
 
+    /// How the local WAL position has moved between HA cycles.
+    ///
     /// @param position the position at the start of this cycle
     /// @param compared whether the previous cycle had a position too
     /// @param movedNanos when WAL last arrived by streaming

@@ -34,6 +34,8 @@ public record StreamMemory(
     /// each connection attempt, while it receives its last WAL segment again. That takes 13 s for 16 MB at 10 Mbit/s.
     private static final Duration STREAM_MIN = Duration.ofSeconds(15);
 
+    /// The trial period of a new stream that has not delivered WAL yet.
+    ///
     /// @param starvedSinceNanos since when no WAL had arrived before the stream began; this time applies again if the
     ///     stream ends
     /// @param beganNanos when the stream was first seen

@@ -31,6 +31,8 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
     /// A standby that leaves WAL unconfirmed for this long is considered to have stopped acknowledging commits.
     private static final Duration STALL = Duration.ofSeconds(2);
 
+    /// The stream of one standby.
+    ///
     /// @param confirmed the standby's flush position
     /// @param behindNanos since when the flush position has not moved although the primary has more WAL
     /// @param stalled whether the flush position had still not moved in a probe at least two seconds later

@@ -5,6 +5,7 @@ public enum Supply {
 
     /// The standby has received no WAL since the server or the agent started.
     UNPROVEN,
+    /// The standby has streamed or has received new WAL.
     PROVEN,
     /// The standby was found unable to get the WAL that it lacks, and has received none since.
     CUT_OFF,

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What an agent remembers about the current phase of a major upgrade. None of it is needed for safety after a restart
-/// of the agent.
+/// What an agent remembers about the current phase of a major upgrade. This is not stored, so the rules must work if
+/// all of it is lost.
 ///
 /// @param phase identifies the upgrade, its phase and its successor; empty if the DCS has no upgrade record
 /// @param unledSinceNanos since when no other member can have renewed a lease or obtained failsafe consent; null if one

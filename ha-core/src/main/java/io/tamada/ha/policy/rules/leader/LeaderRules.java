@@ -161,8 +161,8 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         return d.begin(Rule.PROMOTE, new PostgresTask.Promote(lease, PROMOTE_LIMIT, skipped));
     }
 
-    /// Cancels the promotion and releases the lease. `/sync` is restored only after the first attempt, because after an
-    /// earlier one the server may have a pending promotion request.
+    /// Cancels the promotion and releases the lease. `/sync` is restored only if this was the first attempt, because an
+    /// earlier attempt may have left a pending promotion request.
     private Decision giveUp(String problem) {
         return d.first(
                 () ->

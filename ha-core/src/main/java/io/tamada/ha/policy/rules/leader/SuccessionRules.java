@@ -31,6 +31,7 @@ public final class SuccessionRules {
 
     private SuccessionRules() {}
 
+    /// The result of looking for a member that can take over.
     public sealed interface Answer {
 
         /// @param best the candidates, best first

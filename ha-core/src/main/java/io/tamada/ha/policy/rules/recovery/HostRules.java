@@ -22,7 +22,7 @@ public final class HostRules {
     private static final Duration SOON = Duration.ofMillis(500);
 
     /// How long the control file may be unreadable before the leader gives up. This is the timeout of `pg_controldata`,
-    /// so a slow run is not enough.
+    /// so the program has then failed and is not merely slow.
     private static final Duration UNREADABLE_MAX = Duration.ofSeconds(30);
 
     private HostRules() {}

@@ -140,6 +140,7 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         }
     }
 
+    /// Whether the server supports quorum commit. Versions before 10 would not restart with `ANY` in their configuration.
     private static boolean knowsQuorums(LocalPostgres postgres) {
         LocalPostgres.Server server = postgres.running();
         return server != null && server.version() >= 100_000;
