@@ -40,7 +40,7 @@
 #define RESTART_POLL_INTERVAL (50 * MILLISECOND)
 // How often to check whether the sessions overload the host.
 #define SESSION_POLL_INTERVAL (250 * MILLISECOND)
-// How long after the time for SIGKILL the agent may still disarm the watchdog itself.
+// How long the agent may still disarm the watchdog itself, after the deadline for SIGKILL.
 #define AGENT_GRACE (100 * MILLISECOND)
 
 // The file holds two fixed-width records, written alternately, so a torn write leaves the previous record readable.
@@ -65,7 +65,7 @@ static struct record lease;
 // Armed while the timer of the watchdog device runs.
 static struct record watchdog;
 static char device_path[PATH_MAX];
-// The deadline of the timer that this guard has last dealt with.
+// The deadline of the last watchdog timer that this guard has tried to disarm.
 static int64_t disarmed_for;
 
 static int64_t now(void) {
@@ -137,9 +137,10 @@ static bool read_file(int file, struct record *newest) {
     return found;
 }
 
-// Reads the current record. Uses the open file if it was deleted, and the new one if it was replaced. An agent that had to create
-// a new file does not know the deadline in the old one, so that deadline stands until the new file has one.
-// Leaves *record unchanged if nothing can be read.
+// Reads the current record. Uses the open file if it was deleted, and the new one if it was
+// replaced. An agent that had to create a new file does not know the deadline in the old one, so
+// that deadline applies until the new file has one. Leaves *record unchanged if nothing can be
+// read.
 static bool read_state(struct record *record) {
     int file = open(record_path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
     bool known = record_file >= 0 && read_file(record_file, record);
@@ -158,7 +159,8 @@ static bool read_state(struct record *record) {
     return known;
 }
 
-// See TimerRecord.java. A file that another user could have written does not count.
+// Reads the watchdog's deadline; see TimerRecord.java. Ignores a file that another user could have
+// written.
 static void read_watchdog(void) {
     char path[PATH_MAX];
     struct stat status;
@@ -242,8 +244,8 @@ static int64_t fence(const struct record *record, int64_t at) {
     return at + RESTART_POLL_INTERVAL;
 }
 
-// Spares the host its reset. Opening or closing the device restarts its timer, so the server must have been stopped.
-// Returns false if it must be called again soon.
+// Disarms the watchdog, so that the host is not reset. Opening or closing the device restarts its
+// timer, so the server must have been stopped. Returns false if it must be called again soon.
 static bool disarm_watchdog(int64_t at, int parent) {
     static bool killed;
     if (!watchdog.armed || (at < watchdog.ask_at && agent_lives(parent))) {
@@ -300,8 +302,9 @@ static void detach(void) {
     tzset();
 }
 
-// Runs the process that lowers the priority of busy sessions. It ends with the guard, and has a session of its own, so that its
-// work cannot use up the guard's share of the CPU. Its command line is replaced, so that nobody takes it for the guard.
+// Starts the process that lowers the priority of busy backends, unless it is running. That process
+// ends with the guard. It calls setsid(), so that its work cannot use up the guard's share of the
+// CPU. Its command line is replaced, so that it is not mistaken for the guard.
 static void keep_session_watch(char **arguments) {
     static const char name[] = "tamada-sessions";
     static pid_t watcher;
@@ -388,7 +391,7 @@ static int watch(int64_t generation, int parent, char **arguments) {
         } else if (!agent_is_there) {
             return 0;
         }
-        // Never shortly before the server must be stopped.
+        // Do not fork shortly before the server must be stopped.
         if (!record.armed || record.ask_at - at > POLL_INTERVAL) {
             keep_session_watch(arguments);
         }

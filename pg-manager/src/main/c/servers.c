@@ -1,7 +1,9 @@
-// A server is a postmaster, known by its PID and start time, with its children. These include the orphans of a killed postmaster,
-// which could still acknowledge a commit, and are known by their working directory. ServerIdentity.java has the same definition.
+// A server is a postmaster, identified by its PID and start time, with its children. These include
+// the orphans of a killed postmaster, which could still acknowledge a commit, and are identified by
+// their working directory. ServerIdentity.java has the same definition.
 //
-// The path of the data directory is followed only while no postmaster is held: it may lead elsewhere later, and its disk may hang.
+// The server that the guard is tracking is called the held server. The path of the data directory
+// is resolved only while no postmaster is held: it may lead elsewhere later, and its disk may hang.
 // No memory is allocated.
 #include "servers.h"
 
@@ -47,13 +49,13 @@ static char record_path[PATH_MAX];
 static char data_directory[PATH_MAX];
 static char program_name[NAME_MAX + 1];
 static struct server held;
-// The agent's last record. The held server outlasts the loss of that file.
+// The server that the agent has last recorded. The held server stays held if that file is lost.
 static struct server recorded;
 // Whether the held server was running when it was last due to be stopped.
 static bool was_fenced;
 // Whether the held server has no process left, so that no more orphans can appear.
 static bool has_ended = true;
-// What the path led to at the start of the current search.
+// The directory to which the data directory's path led at the start of the current search.
 static struct directory at_path;
 
 void servers_of(const char *state_file, const char *directory, const char *program) {
@@ -199,8 +201,9 @@ static bool is_child(const struct process *process) {
     return process->parent == held.pid;
 }
 
-// Another server may get a directory with the same numbers, so its live processes never count. Killing its orphans does no harm,
-// so any orphan on a failed file system counts.
+// Whether the process is an orphan of the held server. Another server may get a directory with the
+// same device and inode numbers, so processes with a live postmaster are never included. Killing
+// another server's orphans does no harm, so any orphan on a failed file system is included.
 static bool is_orphan(const struct process *process) {
     struct directory own;
     if (!process->forked || !runs_program(process) || has_server_parent(process)) {
@@ -209,7 +212,8 @@ static bool is_orphan(const struct process *process) {
     return identify_directory_of(process->pid, &own) ? is_same(own, held.directory) : errno != ENOENT && errno != EACCES;
 }
 
-// After the path has been redirected, a server there belongs to another cluster, unless it was started on this path.
+// Whether a server process works in the data directory. If the path has been redirected, a server
+// there belongs to another cluster, unless it was started with this path.
 static bool works_at_path(const struct process *process) {
     struct directory own;
     return runs_program(process) && identify_directory_of(process->pid, &own) && is_same(own, at_path) &&
@@ -313,7 +317,8 @@ static bool has_newer_files(int record) {
                                                             : version.st_ctim.tv_nsec > written.st_mtim.tv_nsec;
 }
 
-// Tells the agent if the directory changed before the server stopped, so that it starts nothing there.
+// Records for the agent that the directory changed before the server stopped, so that the agent
+// starts no server there.
 static void record_stop(void) {
     struct server server;
     int file = open_record(O_RDWR | O_APPEND, &server);
@@ -329,7 +334,7 @@ static void record_stop(void) {
 
 // ---- the interface --------------------------------------------------------------------------------------------------------
 
-// Returns whether the path leads anywhere.
+// Resolves the path of the data directory, and returns whether it exists.
 static bool follow_path(void) {
     bool found = identify(data_directory, &at_path);
     held.detached = (was_fenced || held.detached) && !(found && is_same(at_path, held.directory));

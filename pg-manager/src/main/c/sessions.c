@@ -1,7 +1,10 @@
-// The scheduler gives the agent no more time than one busy session, which is too little to renew a short lease. An unprivileged
-// process cannot raise its own priority, and lowering that of the whole server would hand the host to any other program.
+// Lowers the CPU priority of busy backends on an overloaded host.
 //
-// The agent cannot do this itself, because it is starved by then. See sched(7).
+// The scheduler gives the agent no more time than one busy backend, which is too little to renew a
+// short lease. An unprivileged process cannot raise its own priority, and lowering that of the
+// whole server would let any other program take the CPU.
+//
+// The agent cannot do this itself, because it is starved of CPU by then. See sched(7).
 #define _GNU_SOURCE
 #include "sessions.h"
 
@@ -20,7 +23,7 @@
 
 // With this many runnable sessions for each CPU, the agent gets at most an eighth of one.
 #define OVERLOAD 8
-// About a tenth of the usual share.
+// This nice value gives about a tenth of the usual share of the CPU.
 #define NICE 10
 #define NICE_TEXT "10"
 // The kernel accepts one unprivileged change of an autogroup in this time.
@@ -86,8 +89,9 @@ static int find_runnable_sessions(int postmaster, int except) {
     return count;
 }
 
-// Each PostgreSQL process has a session of its own. Outside a cgroup with a CPU controller the kernel may make that a group, and a
-// nice value counts only within its group. Returns false if nothing can or must be changed.
+// Lowers the priority of a process's autogroup. Each PostgreSQL process calls setsid(). Outside a
+// cgroup with a CPU controller, the kernel may then give it an autogroup of its own, and a nice
+// value has an effect only within that group. Returns false if no change is possible or needed.
 static bool lower_group(int pid) {
     char text[64];
     if (read_entry(pid, "autogroup", text, sizeof text) == 0 || !strstr(text, " nice 0")) {

@@ -17,8 +17,8 @@ import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerRun;
 import io.tamada.pg.task.ServerControl;
 
-/// Gives a member its data. The steps are in [NewCluster] for the first member of a cluster, and in
-/// [Clone] for the others.
+/// Creates a member's data directory. The steps are in [NewCluster] for the first member of a cluster, and in [Clone]
+/// for the others.
 public final class Bootstrap {
 
     private final NewCluster newCluster;

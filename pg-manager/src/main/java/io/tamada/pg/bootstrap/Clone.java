@@ -76,9 +76,8 @@ final class Clone {
         postmaster = instance.postmaster();
     }
 
-    /// Clones into a directory that is empty or contains the leftovers of a recorded operation. A
-    /// complete cluster is also replaced, as `PostgresTask.Clone` specifies, unless it has appeared
-    /// since a probe found none.
+    /// Clones into a directory that is empty or contains the leftovers of a recorded operation. A complete cluster is
+    /// also replaced, as `PostgresTask.Clone` specifies, unless it has appeared after a probe found no data.
     TaskResult createReplica(Upstream source, boolean baseBackupOnly, TaskProgress progress)
             throws InterruptedException {
         try {
@@ -137,7 +136,7 @@ final class Clone {
     private Optional<Finding> checkWhileRunning(Upstream source, boolean baseBackupOnly)
             throws InterruptedException {
         if (data.hasRemains() && !data.hasData()) {
-            // What is in the way will be moved aside, and each method makes its own checks.
+            // The remaining files will be moved aside, and each replica method makes its own checks.
             return Optional.empty();
         }
         ServerAddress address = methods.address(source);
@@ -255,7 +254,7 @@ final class Clone {
         progress.state(PostgresState.CREATING_REPLICA);
     }
 
-    /// Makes the copy that of a standby, and records that the clone is complete.
+    /// Marks the copy as a standby, and records that the clone is complete.
     private void markAsStandby(DataReplacement replacement)
             throws IOException, InterruptedException {
         store.copyComplete();

@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds what would make a replica method fail after the data has been deleted. Changes nothing.
-/// What cannot be examined is no obstacle.
+/// Finds problems that would make a replica method fail after the data has been deleted. It changes nothing, and skips
+/// a check that cannot be carried out.
 record CloneObstacles(ServerSettings settings, DataDirectory data) {
 
     private static final System.Logger LOG = System.getLogger(CloneObstacles.class.getName());
@@ -44,13 +44,13 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
         return Optional.ofNullable(problem).flatMap(text -> obstacle(text, ""));
     }
 
-    /// Adds that the clone has given up before it deleted anything.
+    /// Adds to the message that the existing data is unchanged.
     static Finding dataUnchanged(Finding finding) {
         return AlarmCode.CLONE_FAILED.finding(
                 finding.text() + "; the existing data is unchanged", "");
     }
 
-    /// Checks that the data can be deleted, and that the method needs nothing of it.
+    /// Checks that the data directory can be emptied, unless the method keeps the data.
     Optional<Finding> ofMember(ReplicaMethod method, List<UnusualFile> unusual) {
         if (method instanceof ReplicaMethod.CustomMethod custom && custom.keepData()) {
             return Optional.empty();
@@ -77,7 +77,8 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
         return Optional.empty();
     }
 
-    /// Without the file of its certificate, libpq logs in without one.
+    /// Checks whether `pg_basebackup` needs a TLS file that would be deleted with the data. If the client certificate
+    /// is missing, libpq logs in without one.
     ///
     /// @param needsCertificate whether the source refuses such a login
     Optional<Finding> ofLogin(BooleanSupplier needsCertificate) {
@@ -160,7 +161,7 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
         try {
             return source.has(Path.of(name).getName(0).toString());
         } catch (SQLException _) {
-            // The role may not examine files.
+            // The rewind role may lack the privilege to examine files.
             return false;
         }
     }
@@ -211,7 +212,8 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
                 : Optional.empty();
     }
 
-    /// Counts only what is certain to be needed, and all that the deletion may free.
+    /// Checks the free space. The estimate is optimistic: it includes only what is certain to be needed, and all that
+    /// the deletion may free.
     private Optional<Finding> space(SourceContent source) throws IOException, SQLException {
         long lacking = Mounts.shortage(data.root(), source.tableBytes());
         if (lacking == 0) {

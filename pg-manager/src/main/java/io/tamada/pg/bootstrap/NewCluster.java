@@ -256,7 +256,7 @@ final class NewCluster {
         }
     }
 
-    /// A failure discards the new data, so a slow server gets as long as for its start.
+    /// Retries a login that times out for as long as a start may take, because a failure discards the new data.
     private Connection firstLogin(Duration timeout, TaskProgress progress)
             throws SQLException, InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();

@@ -55,7 +55,7 @@ final class ReplicaMethods {
         data = instance.data();
     }
 
-    /// Returns null if the source is no running server.
+    /// Returns null if the source is not a running server.
     @Nullable ServerAddress address(Upstream source) {
         return RecoverySettings.address(source, instance.settings());
     }
@@ -132,7 +132,7 @@ final class ReplicaMethods {
         }
     }
 
-    /// Returns the outside directories to which a base backup would write.
+    /// Returns the directories outside the data directory to which a base backup would write.
     List<Path> targets(Upstream source, boolean baseBackupOnly, Intent intent)
             throws InterruptedException {
         ServerAddress address = address(source);
@@ -274,7 +274,8 @@ final class ReplicaMethods {
         }
     }
 
-    /// After a major upgrade or its rollback, the latest backup is one of another cluster.
+    /// Checks that the restored backup belongs to this cluster. After a major upgrade or its rollback, the latest
+    /// backup has another system identifier.
     private Optional<Finding> checkSystemIdentifier(ReplicaMethod.CustomMethod method)
             throws IOException {
         SystemId cluster = creation.cluster();

@@ -96,8 +96,8 @@ final class Roles {
         }
     }
 
-    /// The password is hashed here. It is sent in clear text only if the server refuses the hash,
-    /// as a password policy does that must see the password.
+    /// Sends the password as a hash. It is sent in clear text only if the server refuses the hash, for example because
+    /// a password policy must see the password.
     private static void withPassword(
             Connection connection, String statement, String user, Secret password, boolean scram)
             throws SQLException {

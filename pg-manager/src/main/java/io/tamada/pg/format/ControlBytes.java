@@ -10,18 +10,17 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes what the shutdown of a primary changes in its control file, so that no process is
-/// started while clients wait.
+/// Decodes the control file during the shutdown of a primary, so that `pg_controldata` need not run while clients wait.
 ///
-/// It trusts no layout. It starts from bytes that `pg_controldata` has explained, and accepts new
-/// ones only if their checksum is valid and nothing has changed but the state and the checkpoint.
-/// Without such bytes it decodes only a complete shutdown, which proves the layout itself.
+/// It does not rely on a fixed layout. It starts from bytes that `pg_controldata` has already decoded, and accepts new
+/// ones only if their checksum is valid and nothing has changed but the state and the checkpoint. Without such bytes,
+/// it decodes only a completed shutdown, whose values confirm the layout.
 final class ControlBytes {
 
     private static final int STATE = 16;
     private static final int CHECKPOINT = 32;
 
-    /// The copy of the checkpoint record and the unlogged LSN end here at the latest.
+    /// The offset at which the copy of the checkpoint record and the unlogged LSN have ended in every version.
     private static final int REST = 136;
 
     private static final int SHUT_DOWN = 1;
@@ -56,8 +55,9 @@ final class ControlBytes {
         return null;
     }
 
-    /// Returns the data of a primary that has shut down, without the positions of that shutdown;
-    /// null if the bytes are anything else. A shutdown checkpoint is its own redo location.
+    /// Decodes the control file of a primary that has shut down, without the positions of its shutdown record; null if
+    /// the bytes are anything else. The layout is confirmed by the fact that a shutdown checkpoint is its own REDO
+    /// location.
     ///
     /// The data counts as rewindable, because `pg_rewind` checks that itself.
     static @Nullable ControlData ofShutdown(ByteBuffer bytes) {
@@ -92,8 +92,8 @@ final class ControlBytes {
         return (int) sum.getValue() == bytes.getInt(at);
     }
 
-    /// Returns the data of the same primary during or after its shutdown, without the positions of
-    /// that shutdown; null if the bytes are anything else.
+    /// Decodes the control file of the same primary during or after its shutdown, without the positions of its shutdown
+    /// record; null if the bytes are anything else.
     @Nullable ControlData atShutdown(ByteBuffer bytes) {
         ByteBuffer now = bytes.duplicate().order(ByteOrder.nativeOrder());
         if (now.limit() != known.limit()

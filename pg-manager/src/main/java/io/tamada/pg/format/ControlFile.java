@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// shutdown that was [announced][#expectShutdown].
 public final class ControlFile {
 
-    /// The significant part of the file.
+    /// The size of the significant part of the file.
     private static final int BYTES = 512;
 
     private static final Duration TOOL_TIMEOUT = Duration.ofSeconds(30);
@@ -53,7 +53,8 @@ public final class ControlFile {
 
     private record Run(ByteBuffer bytes, FutureTask<@Nullable Read> result) {}
 
-    /// The program of another version prints wrong values, so they hold only until it is replaced.
+    /// A cached result with the path of the `pg_controldata` that produced it. The program of another version prints
+    /// wrong values, so the result is valid only while the path stays the same.
     private record Explained(String program, Read read) {}
 
     private record Decoded(ByteBuffer bytes, ControlData control) {}
@@ -103,7 +104,8 @@ public final class ControlFile {
             Read read = readAll(atMost);
             return read == null ? null : read.control();
         } catch (IOException e) {
-            // Without the end of the WAL, nobody could verify that a successor has all commits.
+            // Decode the bytes directly. Without the end of the WAL, no member could verify that the next primary has
+            // all commits.
             ControlData shut = announced && bytes != null ? ControlBytes.ofShutdown(bytes) : null;
             long segmentSize = shut == null ? 0 : data.segmentSize();
             if (shut == null || segmentSize == 0) {
@@ -113,8 +115,8 @@ public final class ControlFile {
         }
     }
 
-    /// Returns the content, for a caller that asks again anyway; null if it is unknown, or the file
-    /// is missing or damaged.
+    /// Returns the content; null if it cannot be read in time, or if the file is missing or damaged. This suits a
+    /// caller that asks again later.
     public @Nullable ControlData ifKnown(Duration atMost) throws InterruptedException {
         try {
             return read(atMost);
@@ -142,13 +144,14 @@ public final class ControlFile {
         return binaries.path("pg_controldata");
     }
 
-    /// Does now what reading the result of a primary's shutdown would otherwise need.
+    /// Prepares for the shutdown of a primary, so that the control file can then be read without running
+    /// `pg_controldata`.
     public void expectShutdown(Duration atMost) throws InterruptedException {
         announced = true;
         Read read = recent(atMost);
         beforeShutdown = read == null ? null : ControlBytes.ofPrimary(read.bytes(), read.control());
         if (read != null && beforeShutdown != null) {
-            // A rehearsal with the last checkpoint record.
+            // Read the last checkpoint record once, so that this code is loaded before clients wait for it.
             var _ =
                     RecordHeader.read(
                             data.walDirectory(),
@@ -188,7 +191,8 @@ public final class ControlFile {
         }
     }
 
-    /// A run outlasts the caller's wait, so that the next caller gets the answer of a slow one.
+    /// Returns the current run of `pg_controldata`, or starts one. A run continues after its caller has timed out, so
+    /// that the next caller gets the result.
     private synchronized Run runFor(ByteBuffer bytes) {
         Run run = running;
         if (run == null || run.result().isDone()) {
@@ -199,7 +203,8 @@ public final class ControlFile {
         return run;
     }
 
-    /// Only the bytes can prove damage: the tool fails in the same way for many other reasons.
+    /// Runs `pg_controldata`. Returns null only if the checksum shows that the file is damaged, because the program
+    /// fails in the same way for many other reasons.
     private @Nullable Read explain(ByteBuffer bytes) throws IOException, InterruptedException {
         String program = program();
         CommandResult result = describe(runner, program, data.root());

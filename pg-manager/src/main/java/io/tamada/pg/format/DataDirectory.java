@@ -36,7 +36,7 @@ public final class DataDirectory {
     /// The manifest of a base backup, until `pg_basebackup` has finished.
     public static final String UNFINISHED = "backup_manifest.tmp";
 
-    /// The files in which PostgreSQL and its tools describe one run of a server, one backup or one
+    /// The files that PostgreSQL and its tools write for a single run of a server, a single backup or a single
     /// recovery.
     private static final Set<String> OF_ONE_RUN =
             Set.of(
@@ -120,7 +120,7 @@ public final class DataDirectory {
         return isEmpty(root);
     }
 
-    /// The same for any directory.
+    /// Whether the given directory is missing, or has no entry but `lost+found`.
     public static boolean isEmpty(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.allMatch(entry -> entry.endsWith("lost+found"));
@@ -143,8 +143,8 @@ public final class DataDirectory {
         return names;
     }
 
-    /// The entries of a directory without `lost+found`; none when it is missing. Not for a
-    /// directory that grows with the data.
+    /// Returns the entries of a directory without `lost+found`; none if it is missing. Do not use it for a directory
+    /// that grows with the data.
     public static List<Path> entries(Path directory) throws IOException {
         if (Files.notExists(directory)) {
             return List.of();
@@ -154,7 +154,7 @@ public final class DataDirectory {
         }
     }
 
-    /// Returns the message for a path that leads to a file, or nowhere.
+    /// Returns the message for a `data_dir` that is a file or a dangling link.
     public String notADirectory() {
         return root + " is not a directory: set postgresql.data_dir to another path";
     }
@@ -203,8 +203,8 @@ public final class DataDirectory {
                 .toList();
     }
 
-    /// Whether an entry of a data directory holds only for one run of a server, or for one backup
-    /// or recovery.
+    /// Whether an entry of a data directory is valid only for a single run of a server, or for a single backup or
+    /// recovery.
     public static boolean isOfOneRun(String name) {
         return OF_ONE_RUN.contains(name)
                 || Stream.of("backup_label", "backup_manifest", "tablespace_map", ".s.PGSQL")
@@ -232,7 +232,7 @@ public final class DataDirectory {
         }
     }
 
-    /// The name depends on the version, so the result must not be kept from before there is data.
+    /// Returns `pg_wal`, or `pg_xlog` before PostgreSQL 10. Do not keep a result from before the data exists.
     public Path walDirectory() {
         Path old = file("pg_xlog");
         return Files.isDirectory(old) ? old : file("pg_wal");
@@ -253,8 +253,8 @@ public final class DataDirectory {
                 .map(walDirectory()::resolve);
     }
 
-    /// Returns the segments that have a file, in the order of their names. A file that was created
-    /// ahead of time is not [begun][WalSegment#isBegunIn].
+    /// Returns the segments that have a file, in the order of their names. This includes preallocated and recycled
+    /// files; see [WalSegment#isBegunIn].
     public List<WalSegment> segments(long size) throws IOException {
         return Files.isDirectory(walDirectory())
                 ? names(walDirectory(), _ -> true).stream()
@@ -300,8 +300,8 @@ public final class DataDirectory {
         return written == null ? null : written.effective();
     }
 
-    /// Each line: parent timeline, switch position and reason, with tabs between; `#` begins a
-    /// comment.
+    /// Parses a timeline history file. Each line has the parent timeline, the switch position and a reason, separated
+    /// by tabs; `#` begins a comment.
     public static TimelineHistory parseHistory(String text) {
         List<TimelineHistory.Switch> switches = new ArrayList<>();
         for (String line : text.lines().toList()) {

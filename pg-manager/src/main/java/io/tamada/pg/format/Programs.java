@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Asks PostgreSQL's programs whether, and as which version, they can run on a data directory.
+/// Runs PostgreSQL's binaries to find out their version, their parameters, and whether they can run on a data
+/// directory.
 public final class Programs {
 
     private final DataDirectory data;
@@ -69,8 +70,7 @@ public final class Programs {
         return Optional.empty();
     }
 
-    /// Returns why a server that is stopped now could not be started again; empty if programs can
-    /// be started.
+    /// Returns why a server that is stopped now could not be started again; empty if `postgres` can be run.
     public Optional<Finding> unstartable() throws InterruptedException {
         Optional<Finding> missing = binaries.missing("postgres");
         if (missing.isPresent()) {

@@ -3,8 +3,8 @@ package io.tamada.pg.format;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Picks what may be published from the output of one of PostgreSQL's programs. The commands that
-/// it runs for the user, such as `restore_command`, write to the same stream.
+/// Selects the messages that are safe to publish from the output of a PostgreSQL program. The user's commands that it
+/// runs, such as `restore_command`, write to the same stream and may print secrets.
 public final class ServerMessages {
     /// The server puts two spaces after the severity, in every language. Other messages begin with
     /// the program's name, or come from the dynamic linker or the shell that starts it.
@@ -15,14 +15,14 @@ public final class ServerMessages {
     /// The server quotes a command that has failed.
     private static final Pattern COMMAND = Pattern.compile("(command)(?: [\"«»].*[\"«»]| was: .*)");
 
-    /// It also quotes the word at which it fails to read a line, which may be part of a password.
+    /// The server quotes the token at which it fails to parse a line, which may be part of a password.
     private static final Pattern WORD =
             Pattern.compile(
                     "(name=value format|authentication option name|RADIUS secret list|LDAP URL):? .*|, near token .*");
 
     private ServerMessages() {}
 
-    /// Returns a message without what it quotes of the user's commands and secrets.
+    /// Returns a message without the quoted commands and secrets of the user.
     public static String publishable(String message) {
         return WORD.matcher(COMMAND.matcher(message).replaceAll("$1")).replaceAll("$1").strip();
     }

@@ -31,13 +31,13 @@ public final class SlotState {
         return ByteBuffer.wrap(bytes).getInt(DATABASE) != 0;
     }
 
-    /// The file can be older than what `pg_replication_slots` shows.
+    /// Returns `restart_lsn`. It can be older than the value in `pg_replication_slots`.
     public Lsn restart() {
         return Lsn.of(ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong(RESTART_LSN));
     }
 
-    /// Returns the state without the flag `synced`. A slot keeps it through a promotion, and a
-    /// standby lets nobody advance or drop such a slot.
+    /// Returns the state with the flag `synced` cleared. A slot keeps that flag through a promotion, and a standby
+    /// refuses to advance or drop such a slot.
     public SlotState notSynced(String plugin) throws IOException {
         // The flag follows the plugin's name, whose offset depends on the platform.
         int name = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf(plugin + "\0");

@@ -25,7 +25,7 @@ public record UnusualFile(Path path, String name, Trait trait) {
     private static final int FOUND_MAX = 100;
 
     public enum Trait {
-        /// A symbolic link that leads somewhere, other than that of the WAL directory.
+        /// A symbolic link whose target exists, other than the link to the WAL directory.
         LINK,
         /// A socket, a named pipe or a device.
         SPECIAL,
@@ -61,7 +61,7 @@ public record UnusualFile(Path path, String name, Trait trait) {
                     Files.readAttributes(
                             path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             List<Trait> traits = path.equals(data.walDirectory()) ? List.of() : traits(path, file);
-            // It may have been deleted in the meantime.
+            // The file may have been deleted in the meantime.
             if (!traits.isEmpty() && Files.exists(path)) {
                 traits.forEach(trait -> found.add(new UnusualFile(path, name, trait)));
             }
@@ -72,7 +72,7 @@ public record UnusualFile(Path path, String name, Trait trait) {
                 FileTrees.each(path, entry -> visit(data, entry, found));
             }
         } catch (NoSuchFileException _) {
-            // It was temporary.
+            // The file was deleted during the search.
         }
     }
 

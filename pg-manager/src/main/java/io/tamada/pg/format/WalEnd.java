@@ -32,8 +32,8 @@ public final class WalEnd {
     /// The next byte to read.
     private long at;
 
-    /// @param end that of the last complete record, with its padding
-    /// @param padding where that padding begins; null unless the record is a switch
+    /// @param end the end of the last complete record, with its padding
+    /// @param padding where that padding begins; null unless the record is a WAL switch
     private record Scan(Lsn end, @Nullable Lsn padding) {}
 
     public WalEnd(Path directory, Timeline timeline, long segmentSize, int pageSize) {
@@ -43,8 +43,10 @@ public final class WalEnd {
         page = ByteBuffer.allocate(pageSize).order(ByteOrder.nativeOrder());
     }
 
+    /// Returns the end of the last complete record.
+    ///
     /// @param known a position that the WAL is known to reach
-    /// @return null if no record is found in its segment, the one before or a later one
+    /// @return null if no record is found in the segment of that position, the one before or a later one
     public @Nullable Lsn after(Lsn known) throws IOException {
         long first = known.value() / segmentSize;
         long last = first;
@@ -60,8 +62,8 @@ public final class WalEnd {
         return null;
     }
 
-    /// The same, but with the whole pages of an incomplete last record. A primary may have flushed
-    /// and sent those.
+    /// Like [#after], but includes the full pages of an incomplete last record. A primary may have flushed and sent
+    /// those.
     public @Nullable Lsn writtenAfter(Lsn known) throws IOException {
         Lsn end = after(known);
         return end == null ? null : Lsn.max(end, Lsn.of(at - at % page.capacity()));
@@ -124,16 +126,18 @@ public final class WalEnd {
         return scan;
     }
 
-    /// Whether the reading from `start` has stopped where a primary crashed in the middle of a
-    /// record, and wrote others instead of the rest.
+    /// Whether the record at `start` was aborted: a primary crashed in the middle of it, and later wrote other records
+    /// in place of its rest.
     private boolean isAborted(long start) throws IOException {
         return at > start && at % page.capacity() == 0 && load(at) && hasFlag(ABORTS_RECORD);
     }
 
-    /// The rest of the last page in a recycled file holds valid records from at least one segment
-    /// earlier. A record that is larger than a segment begins as early, but ends here; its start
-    /// may be on another timeline. The link also passes over an aborted record, of any size. The
-    /// first record that `initdb` writes has no link.
+    /// Whether a record's link to its predecessor (`xl_prev`) is plausible.
+    ///
+    /// The rest of the last page in a recycled file holds valid records from at least one segment earlier, which must
+    /// be rejected. A predecessor that is larger than a segment begins that early too, but it ends here; its start may
+    /// be on another timeline. The link also skips an aborted record, of any size. The first record that `initdb`
+    /// writes has no link.
     private boolean follows(long link, long previous, long start) throws IOException {
         if (link == 0 && start == segmentSize + LONG_PAGE_HEADER) {
             return true;

@@ -31,7 +31,7 @@ public record WalQueue(Path directory) {
         return statuses().resolve(name + READY);
     }
 
-    /// Returns the files that wait. History files come first, because a recovery ends on the
+    /// Returns the files that are waiting to be archived. History files come first, because a recovery ends on the
     /// previous timeline without them.
     public List<String> waiting() throws IOException {
         if (!Files.isDirectory(statuses()) || !Files.isReadable(statuses())) {
@@ -51,7 +51,7 @@ public record WalQueue(Path directory) {
         try {
             DurableFiles.move(ready(name), statuses().resolve(name + ".done"));
         } catch (NoSuchFileException e) {
-            // The server's archiver was faster.
+            // The server's archiver has already marked the file.
         }
     }
 

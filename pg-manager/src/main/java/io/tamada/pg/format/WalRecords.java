@@ -54,7 +54,7 @@ public final class WalRecords {
     /// @param time in UTC; empty if the record shows none
     public record Commit(String transaction, Lsn at, String time) {}
 
-    /// Why reading has stopped early. The end of the WAL looks like any other error.
+    /// Why `pg_waldump` has stopped early. It reports the end of the WAL like any other error.
     ///
     /// @param from the last position that was read; null if it is unknown
     public record Unread(@Nullable Lsn from, String problem) {}

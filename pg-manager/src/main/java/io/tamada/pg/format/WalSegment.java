@@ -50,9 +50,10 @@ public record WalSegment(Timeline timeline, Lsn start, long size) {
         return new WalSegment(timeline, end(), size);
     }
 
-    /// Returns the last segment up to which a directory has a file for each one after this.
+    /// Returns the last of the consecutive segments after this one that have a file in the directory; this segment if
+    /// there is none.
     ///
-    /// @param limit the position before which it starts; null for none
+    /// @param limit the result starts before this position; null for no limit
     public WalSegment lastIn(Path directory, @Nullable Lsn limit) {
         WalSegment last = this;
         while ((limit == null || last.end().isBefore(limit))
@@ -67,7 +68,7 @@ public record WalSegment(Timeline timeline, Lsn start, long size) {
         return Long.toUnsignedString(read(directory, SYSTEM_ID));
     }
 
-    /// Whether a directory has this segment with WAL of its own.
+    /// Whether the directory has this segment and WAL has been written to it, unlike a preallocated or recycled file.
     public boolean isBegunIn(Path directory) throws IOException {
         try {
             return hasPageIn(directory, 0);
@@ -103,9 +104,9 @@ public record WalSegment(Timeline timeline, Lsn start, long size) {
                 Locale.ROOT, "%08X%08X%08X", timeline.value(), number / perPart, number % perPart);
     }
 
-    /// Returns the name of a segment on the timeline that has all of it.
+    /// Returns the file name of a segment, on the timeline that has the complete segment.
     ///
-    /// @param history that of `latest`; null if it is unknown
+    /// @param history the history of `latest`; null if it is unknown
     public static String name(
             @Nullable TimelineHistory history, Timeline latest, long number, long size) {
         Timeline timeline =

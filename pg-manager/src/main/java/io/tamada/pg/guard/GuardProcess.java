@@ -35,7 +35,7 @@ final class GuardProcess {
                         dataDirectory.toAbsolutePath().toString(),
                         serverProgram);
         CommandRunner.filter(builder.environment());
-        // Its messages go to the agent's log, even after the agent has died.
+        // The guard's messages go to the agent's log, even after the agent has died.
         builder.redirectInput(new File("/dev/null")).redirectError(ProcessBuilder.Redirect.INHERIT);
         Process process = builder.start();
         boolean ready = false;

@@ -53,7 +53,7 @@ public final class LeaseGuard implements Watchdog {
     private volatile boolean timedOut;
     private volatile @Nullable Process process;
 
-    /// Waits for [#process], and ends with it.
+    /// The thread that waits for [#process]. It is alive for as long as that process is.
     private volatile @Nullable Thread supervisor;
 
     private volatile boolean closed;
@@ -84,10 +84,10 @@ public final class LeaseGuard implements Watchdog {
         return guard;
     }
 
-    /// Starts and ends a guard that has no server, to find out whether [#start] would succeed. The
-    /// guard of a running agent is not affected.
+    /// Starts and stops a guard without a server, to find out whether [#start] would succeed. The guard of a running
+    /// agent is not affected.
     ///
-    /// @return as [#failure]
+    /// @return why it would fail; null otherwise, as for [#failure]
     public static @Nullable String trial(Path dataDirectory, TimeSource time)
             throws InterruptedException {
         Path unused = Path.of(dataDirectory.toAbsolutePath() + ".trial-" + time.nanos());
@@ -96,7 +96,8 @@ public final class LeaseGuard implements Watchdog {
         }
     }
 
-    /// Only the user of the agent can tell whether the file of an earlier guard is its own.
+    /// Checks that a state file left by an earlier guard belongs to this user. The check is skipped unless this process
+    /// runs as the agent's user.
     private static @Nullable String foreignFile(Path dataDirectory) {
         Path path = RuntimeFiles.lease(dataDirectory);
         try {
@@ -151,7 +152,7 @@ public final class LeaseGuard implements Watchdog {
         }
     }
 
-    // ---- the process
+    // The guard process.
 
     /// Starts a guard process unless one is running.
     private boolean ensureRunning() throws InterruptedException {
@@ -209,7 +210,7 @@ public final class LeaseGuard implements Watchdog {
                 PlatformThreads.start("lease-guard-restart", this::replace);
             }
         } catch (InterruptedException _) {
-            // Closed.
+            // The guard has been closed.
         }
     }
 
@@ -243,8 +244,7 @@ public final class LeaseGuard implements Watchdog {
                                 : ""));
     }
 
-    // ---- calls from the engine
-    // -------------------------------------------------------------------
+    // Calls from the engine.
 
     @Override
     public boolean activate(Duration ttl, Duration loopWait) {
@@ -257,7 +257,7 @@ public final class LeaseGuard implements Watchdog {
                 armed = true;
                 publish();
             }
-            // Otherwise it is armed when the lease is granted.
+            // If it is not armed yet, the guard is armed when the lease is granted.
             wanted = true;
         }
         try {

@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 
 /// An entry of `pg_hba.conf` or `pg_ident.conf`, split as PostgreSQL's `hba.c` splits it.
 ///
-/// Every repetition in the patterns is possessive, because any other needs stack for each turn.
+/// Every quantifier in the patterns is possessive, because other kinds use stack space for each repetition.
 ///
-/// @param code what precedes the comment, without white space around it; never empty
-/// @param comment from its `#`; empty if there is none
+/// @param code the text before the comment, without white space around it; never empty
+/// @param comment the text from `#` on; empty if there is none
 public record AccessLine(String code, String comment) {
 
     /// A quote that is not closed extends to the end of the line.
@@ -67,7 +67,7 @@ public record AccessLine(String code, String comment) {
         return WORD.matcher(field).results().map(MatchResult::group);
     }
 
-    /// Returns a text without its quotes. [String#replace] needs memory for each of them.
+    /// Returns a text without its double quotes. [String#replace] would need memory for each quote.
     static String bare(String text) {
         return text.indexOf('"') < 0 ? text : QUOTE.matcher(text).replaceAll("");
     }
@@ -80,7 +80,7 @@ public record AccessLine(String code, String comment) {
             text.append(text.isEmpty() ? "" : " ").append(code, part.start(), part.end());
         }
         String line = comment.isEmpty() ? text.toString() : text + " " + comment.strip();
-        // White space after this backslash has kept it from continuing the line.
+        // White space after this backslash kept it from continuing the line. An empty comment does the same.
         return line.endsWith("\\") ? line + " #" : line;
     }
 }

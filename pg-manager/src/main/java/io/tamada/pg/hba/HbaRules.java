@@ -19,7 +19,7 @@ public record HbaRules(List<Rule> rules) {
 
     private static final List<String> NOT_UNDERSTOOD = List.of(UNKNOWN, "", "", "", UNKNOWN);
 
-    /// The method is the sixth field if the mask has its own.
+    /// The method is the sixth field if the netmask is a separate field.
     private static final int METHOD_FIELD_MAX = 6;
 
     private static final Set<String> TYPES =

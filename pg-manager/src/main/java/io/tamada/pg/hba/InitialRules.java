@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 /// @param ident the lines to add to `pg_ident.conf`
 public record InitialRules(List<String> hba, List<String> ident) {
 
-    /// Marks the agent's rule in a cluster whose superuser has no password. It is in the file, so
-    /// that it reaches every clone and ends when the user replaces the rules.
+    /// Marks the agent's rule in a cluster whose superuser has no password. The mark is in the file, so that every
+    /// clone gets it, and it disappears when the user replaces the rules.
     private static final String ON_SOCKET = " # the agent, which has no password";
 
     /// Marks a rule that was copied into the configuration, and that the user has not chosen.
@@ -25,8 +25,10 @@ public record InitialRules(List<String> hba, List<String> ident) {
 
     private static final String SOCKET = "/";
 
+    /// How the agent logs in to its own server.
+    ///
     /// @param overSocket the value of `use_unix_socket`
-    /// @param host the address that the agent connects to without it
+    /// @param host the address that the agent connects to if it does not use the socket
     /// @param method the password method that accepts the superuser's stored password
     public record Agent(
             Credentials role, String database, boolean overSocket, String host, String method) {}

@@ -20,14 +20,14 @@ public record PeerRule(String role) {
         return isMapped() ? List.of(mapLine()) : List.of();
     }
 
-    /// Returns the user's lines of `pg_ident.conf`, with the mapping for as long as an entry of
-    /// `pg_hba.conf` names it.
+    /// Returns the user's lines of `pg_ident.conf`. The agent's mapping is added for as long as an entry of
+    /// `pg_hba.conf` refers to it.
     public List<String> keptIn(List<String> ident, List<String> hba) {
         boolean named =
                 AccessLine.in(hba, true).stream()
                         .flatMap(line -> AccessLine.fields(line.code()))
                         .anyMatch(field -> AccessLine.bare(field).equals("map=" + MAP));
-        // It comes first, because the user's last line may end with a backslash.
+        // The mapping comes first, because the user's last line may end with a backslash.
         return named ? Stream.concat(Stream.of(mapLine() + KEPT), ident.stream()).toList() : ident;
     }
 

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The callbacks whose work is still undone. It does no I/O. Thread-safe.
+/// Tracks the callbacks that have failed. This class does no I/O, and is thread-safe.
 ///
-/// `on_start`, `on_stop` and `on_role_change` each report the server's role, so the success of one
-/// makes up for any earlier callback except `on_reload`. `on_restart` and `on_reload` make up only
-/// for themselves: neither is expected to move an address.
+/// `on_start`, `on_stop` and `on_role_change` each report the server's role, so the success of one clears the failure
+/// of any earlier callback except `on_reload`. `on_restart` and `on_reload` clear only their own failures, because
+/// neither is expected to move an IP address.
 final class CallbackFailures {
 
-    /// What a callback is told.
+    /// The event and the role that are passed to a callback.
     record Notice(Event event, MemberRole role) {
 
         private boolean hasSameState(@Nullable Notice other) {
@@ -27,7 +27,7 @@ final class CallbackFailures {
         }
     }
 
-    /// In the order in which they are run again.
+    /// The groups of callbacks whose failures are tracked separately, in the order in which they are retried.
     private enum Subject {
         ROLE,
         RESTART,
@@ -46,7 +46,7 @@ final class CallbackFailures {
 
     private final Map<Subject, Failure> failures = new EnumMap<>(Subject.class);
 
-    /// The present state of the server.
+    /// The latest event other than a reload, which shows the current state of the server.
     private @Nullable Notice latest;
 
     /// Notes an event, whether or not a callback is set for it.
@@ -56,7 +56,7 @@ final class CallbackFailures {
         }
     }
 
-    /// @param what is published, so it must quote neither the command nor its output
+    /// @param what how the callback has failed; it is published, so it must quote neither the command nor its output
     synchronized void failed(Notice notice, String what) {
         failures.put(Subject.of(notice.event()), new Failure(notice, what));
     }
@@ -69,9 +69,9 @@ final class CallbackFailures {
         }
     }
 
-    /// Returns the callback to run again after a reload, which runs `on_reload` anyway. Forgets
-    /// those that are no longer set, and those that would be told an outdated state: they could put
-    /// the primary's address on a standby.
+    /// Returns the failed callback to retry at a reload; never `on_reload`, which runs anyway. It forgets callbacks
+    /// that are no longer configured, and those whose arguments are outdated: they could put the primary's IP address
+    /// on a standby.
     synchronized @Nullable Notice toRepeat(Predicate<Event> isSet) {
         failures.values().removeIf(each -> !isSet.test(each.notice().event()) || isOutdated(each));
         return failures.values().stream()

@@ -56,8 +56,8 @@ public final class Callbacks {
         run(settings, notice);
     }
 
-    /// Runs a failed callback again, with its present command. A callback that is running is left
-    /// alone, unless it has timed out. The lock keeps a newer event from being overtaken.
+    /// Retries a failed callback, with its current command. A running callback is left alone, unless it has timed out.
+    /// The lock keeps the retry from running after a newer event.
     public synchronized void repeatFailed(ServerSettings settings) {
         Notice failed = failures.toRepeat(event -> isSet(settings, event));
         if (failed != null && ordinary.isIdleOrOverdue()) {
@@ -65,8 +65,8 @@ public final class Callbacks {
         }
     }
 
-    /// Returns the failures that no later callback has made up for, except those of callbacks that
-    /// are no longer set.
+    /// Returns the failures that no later callback has cleared, except those of callbacks that are no longer
+    /// configured.
     public List<Finding> problems(ServerSettings settings) {
         return failures.problems(
                 event -> isSet(settings, event),
@@ -187,7 +187,8 @@ public final class Callbacks {
             report(call, "is still running after " + call.timeout().toSeconds() + " seconds", "");
         }
 
-        /// A callback that was killed in time has neither failed nor succeeded.
+        /// Records the result of a callback. One that the next callback killed before its timeout has neither failed
+        /// nor succeeded.
         ///
         /// @return the next callback, which has been started
         private synchronized @Nullable Running ended(Call call, int code) {

@@ -7,26 +7,26 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which callback runs. It hears what the agent does to the server, and also compares what
-/// the scripts were told with what the server is, because not every change is the agent's.
+/// Decides which callback to run. It is notified of what the agent does to the server. It also compares the role that
+/// was last passed to a callback with the server's actual role, because not every change is made by the agent.
 ///
-/// It does no I/O of its own, so the simulator runs it too. Thread-safe.
+/// It does no I/O of its own, so the simulator runs it too. This class is thread-safe.
 public final class RoleCallbacks {
 
     /// The state of the server process.
     public enum Server {
         UP,
-        /// It was asked to stop, and may have exited.
+        /// The server was asked to stop, and may have exited.
         LEAVING,
         DOWN
     }
 
     private final BiConsumer<Event, MemberRole> scripts;
 
-    /// The role that the scripts were last told; null before the first.
+    /// The role that was last passed to a callback; null before the first callback.
     private @Nullable MemberRole told;
 
-    /// Whether they were told that the server has stopped.
+    /// Whether `on_stop` has run since a role was last announced.
     private boolean toldStop;
 
     /// The event of a start that has outlasted its task.
@@ -43,7 +43,7 @@ public final class RoleCallbacks {
         this.scripts = scripts;
     }
 
-    // ---- what the agent does
+    // Notifications of what the agent does.
 
     public synchronized void taskBegins() {
         taskRuns = true;
@@ -56,7 +56,7 @@ public final class RoleCallbacks {
         changed();
     }
 
-    /// Whether the scripts have heard of the server.
+    /// Whether a role has been announced to the callbacks yet.
     public synchronized boolean knowServer() {
         return told != null;
     }
@@ -75,7 +75,9 @@ public final class RoleCallbacks {
         deferred = restart ? Event.ON_RESTART : Event.ON_START;
     }
 
-    /// @return whether this has completed a start
+    /// Announces a pending start or restart, once the server accepts connections.
+    ///
+    /// @return whether one was pending
     public synchronized boolean ready(MemberRole role) {
         Event event = deferred;
         deferred = null;
@@ -109,21 +111,22 @@ public final class RoleCallbacks {
         }
     }
 
-    /// A standby leader that the engine has stopped has lost its role.
+    /// Notes that a standby leader that the engine has stopped has lost its role.
     public synchronized void steppedDown() {
         if (told == MemberRole.STANDBY_LEADER && toldStop) {
             told = MemberRole.DEMOTED;
         }
     }
 
-    /// The next start is that of a new server, not a role change.
+    /// Notes that the data is gone, so that the next start is announced as that of a new server, and not as a role
+    /// change.
     public synchronized void dataRemoved() {
         if (told != null && !believeLeader()) {
             told = MemberRole.UNINITIALIZED;
         }
     }
 
-    // ---- what the server is
+    // Comparison with the server's actual state.
 
     /// Returns the receiver for the result of a probe that begins now.
     public synchronized Consumer<LocalPostgres> probeBegins() {
@@ -135,7 +138,8 @@ public final class RoleCallbacks {
         };
     }
 
-    /// Corrects what the scripts believe; see [io.tamada.ha.port.PostgresControl#announceRole].
+    /// Runs a callback if the role that was last announced is no longer true; see
+    /// [io.tamada.ha.port.PostgresControl#announceRole].
     ///
     /// @param assumed the role that the agent has given the server
     public synchronized void announce(boolean leads, Server server, MemberRole assumed) {
@@ -162,7 +166,8 @@ public final class RoleCallbacks {
         }
     }
 
-    /// A primary that runs is being stopped, or is about to be fenced.
+    /// Announces the loss of the leader lease. A running primary gets `on_stop`, because it is being stopped or is
+    /// about to be fenced.
     private void lost(MemberRole role, Server server) {
         if (server == Server.LEAVING || (role.isPrimary() && server == Server.UP)) {
             stopped(role);

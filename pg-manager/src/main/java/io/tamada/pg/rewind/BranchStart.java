@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// them. But each starts with a record that contains the timestamp of the promotion.
 record BranchStart(Timeline timeline, Lsn fork, Lsn end) {
 
-    /// More than the size of the first record.
+    /// How many bytes are compared. This is more than the size of the first record.
     private static final int ENOUGH = 512;
 
     /// Whether the local WAL differs from the source's after the timeline switch. Returns false if

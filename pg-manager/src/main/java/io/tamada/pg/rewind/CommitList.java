@@ -11,8 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Collects a line for each lost commit in a scratch file, until it is known where they are saved.
-/// Its failure must not keep their WAL from being saved, so it only ends the list with a note.
+/// Collects one line for each lost commit in a temporary file, until the directory for the saved WAL is chosen. A write
+/// error must not prevent saving the WAL, so it only adds a note that the list is incomplete.
 final class CommitList implements AutoCloseable {
 
     private static final String HEADING = "transaction\tcommit record\ttime\n";

@@ -85,7 +85,7 @@ final class CrashRecovery {
             if (restoresEveryPage()) {
                 argv.addAll(List.of("-c", "recovery_prefetch=off"));
             }
-            // A rewind needs the old WAL, and the archive gets its share later.
+            // Keep the old WAL: a rewind needs it, and unarchived segments are archived later.
             Archive.retention(programs.version())
                     .forEach((name, value) -> argv.addAll(List.of("-c", name + "=" + value)));
             argv.addAll(
@@ -104,8 +104,9 @@ final class CrashRecovery {
         }
     }
 
-    /// With full-page writes, a recovery gets each page from the WAL. Since PostgreSQL 15 it would
-    /// still prefetch a page from the disk if a second record for it follows soon after the image.
+    /// Whether recovery gets every page from a full-page image in the WAL, and prefetching should be turned off. Since
+    /// PostgreSQL 15, recovery would still prefetch a page from the disk if a second record for it follows soon after
+    /// the image.
     private boolean restoresEveryPage() throws InterruptedException {
         try {
             return programs.version().atLeast(150_000)

@@ -37,14 +37,14 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Saves the WAL of the commits that a rewind or a clone is about to discard, and raises an alarm
-/// for as long as it keeps some that clients may have seen acknowledged.
+/// Saves the WAL of the commits that a rewind or a clone is about to discard. An alarm is raised for as long as the
+/// saved WAL holds commits that may have been acknowledged to clients.
 final class DivergedWal {
 
     private static final System.Logger LOG = System.getLogger(DivergedWal.class.getName());
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(10);
 
-    /// The interval while there is saved WAL, so that its alarm ends soon after its removal.
+    /// How often to check while saved WAL exists, so that the alarm clears soon after an operator removes it.
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
 
     private volatile ClusterStatus cluster = ClusterStatus.UNKNOWN;
@@ -67,7 +67,7 @@ final class DivergedWal {
         job = background.job(JobKind.SAVED_WAL);
     }
 
-    /// Finds why a member with these settings has no place for the WAL.
+    /// Returns why a member with these settings has no directory in which to save WAL; empty if it has one.
     static Optional<Finding> obstacle(ServerSettings settings) {
         return new SavedWal(settings, DataStore.of(settings, new Actions(() -> false))).obstacle();
     }
@@ -87,7 +87,7 @@ final class DivergedWal {
                 () -> findLost(new SavedWal(instance.settings(), store)));
     }
 
-    /// A list can be long, so it is counted only once.
+    /// Finds the directories with lost commits. Their lists can be long, so each is counted only once.
     private void findLost(SavedWal saved) throws IOException {
         Map<Path, Long> found = new TreeMap<>();
         for (Path directory : saved.lost()) {
@@ -163,8 +163,8 @@ final class DivergedWal {
         return null;
     }
 
-    /// A comparison that fails is no evidence, and must not block the repair of an ordinary
-    /// standby.
+    /// Returns null if the comparison fails. Such a failure does not show a divergence, and must not block the repair
+    /// of an ordinary standby.
     private static OverwrittenWal.@Nullable Found overwritten(
             OverwrittenWal wal, SourceHistory theirs, ControlFile.Read control)
             throws InterruptedException {
@@ -254,26 +254,28 @@ final class DivergedWal {
                 : null;
     }
 
-    /// The cluster knows nothing about a timeline that only this member has.
+    /// Whether commits after the fork may have been acknowledged to clients. That is ruled out only if the cluster has
+    /// recorded that the timeline ended without loss, and it has no such record for a timeline that only this member
+    /// has.
     private boolean mayBeAcknowledged(LostCommits.Wal wal, Fork fork) {
         return !fork.timeline().equals(wal.timeline())
                 || lineage.conflictsWith(cluster.lineage())
                 || !cluster.losslessEnds().containsKey(fork.timeline());
     }
 
-    /// A session has at most one commit that waits for a standby. So any more were acknowledged, as
-    /// with `synchronous_commit = off`.
+    /// A session has at most one commit that waits for a synchronous standby. If there are more commits than
+    /// `max_connections`, some were therefore acknowledged, as with `synchronous_commit = off`.
     private static boolean areTooManyToWait(
             LostCommits commits, ControlFile.@Nullable Read control) {
         return control == null || commits.count() > control.maxConnections();
     }
 
-    /// Deletes the optional copies of earlier repairs that take room which the rewind needs.
+    /// Deletes the saved WAL of unacknowledged commits if the rewind needs the space.
     void makeRoomForRewind(ServerAddress address) {
         makeRoomFor(room(address, RepairSpace::expected));
     }
 
-    /// Does the same for a clone.
+    /// Deletes the saved WAL of unacknowledged commits if the clone needs the space.
     void makeRoomForClone(ServerAddress address) {
         makeRoomFor(room(address, RepairSpace::expectedForClone));
     }

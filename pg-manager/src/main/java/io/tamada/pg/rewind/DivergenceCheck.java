@@ -81,7 +81,7 @@ final class DivergenceCheck {
             return new Divergence.Undecided(changing.get().text());
         }
         try {
-            // Asked first, so that the position is final.
+            // Check this before reading the position, so that the position is final if all WAL is replayed.
             boolean replayed = hasReplayedAll();
             Local local = local(by);
             Divergence found =
@@ -155,7 +155,8 @@ final class DivergenceCheck {
         return control == null ? null : Local.of(control);
     }
 
-    /// PostgreSQL 9.6 does not show this, and is judged by its files.
+    /// Whether the standby has replayed all WAL that it has. PostgreSQL 9.6 does not show this, so its WAL files are
+    /// examined instead.
     private boolean hasReplayedAll() {
         try {
             return postmaster.find() != null
@@ -205,7 +206,7 @@ final class DivergenceCheck {
             // Read the timeline after the position: a standby may switch timelines in between, and
             // a position on the new timeline would be past the end of the old one.
             SourceHistory.Identity own = SourceHistory.Identity.of(new DriverSession(replication));
-            // The policy must see a promotion by hand before it acts on the divergence.
+            // The policy must notice a manual promotion before it acts on the divergence.
             boolean unnoticed =
                     !role.wasPrimary() && "f".equals(sql.one("SELECT pg_is_in_recovery()"));
             return end == null || unnoticed

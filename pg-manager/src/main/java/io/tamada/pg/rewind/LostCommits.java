@@ -47,10 +47,10 @@ final class LostCommits implements AutoCloseable {
     private @Nullable Commit first;
     private @Nullable Commit last;
 
-    /// Why there may be more; null if all WAL was read.
+    /// Why some WAL could not be read, so that there may be more commits; null if all WAL was read.
     private @Nullable String gap;
 
-    /// Ends the sentence and the list; usually empty.
+    /// A caveat that is appended to the summary and to the list; usually empty.
     private String doubt = "";
 
     private LostCommits(DataDirectory data, WalRecords records, Wal wal, Fork fork) {
@@ -92,18 +92,19 @@ final class LostCommits implements AutoCloseable {
                 "The source may have the first of them: it has removed the WAL that would show that";
     }
 
-    /// Returns how many were found.
+    /// Returns the number of commits that were found.
     long count() {
         return count;
     }
 
-    /// Whether there certainly is none.
+    /// Whether it is certain that no commit was lost.
     boolean isEmpty() {
         return count == 0
                 && (gap == null || (!wal.known().isAfter(fork.at()) && segments().isEmpty()));
     }
 
-    /// Returns a name that is the same whenever the same commits are found, or only the later ones.
+    /// Returns a name for the directory of the saved WAL. It depends only on the fork and the last commit, so a later
+    /// attempt gets the same name even if the earlier commits are gone.
     String name() {
         return String.format(
                 Locale.ROOT,
@@ -137,7 +138,7 @@ final class LostCommits implements AutoCloseable {
                         doubt.isEmpty() ? because : because + ". " + doubt);
     }
 
-    /// Writes a heading and a line for each.
+    /// Writes a heading, and one line for each commit.
     void list(Path file) throws IOException {
         list.copyTo(file, gap);
         if (!doubt.isEmpty()) {
@@ -150,7 +151,7 @@ final class LostCommits implements AutoCloseable {
         list.close();
     }
 
-    /// Returns the segments that hold them, and the history files.
+    /// Returns the segments that hold the commits, and the timeline history files.
     List<Path> files() throws IOException {
         Path directory = data.walDirectory();
         List<Path> files = new ArrayList<>();
@@ -168,7 +169,7 @@ final class LostCommits implements AutoCloseable {
                 .toList();
     }
 
-    /// The server may have been on several timelines after the divergence point.
+    /// Reads the commits of all timelines that the server has been on after the divergence point.
     ///
     /// @return why some WAL could not be read
     private Optional<Finding> read() throws InterruptedException {

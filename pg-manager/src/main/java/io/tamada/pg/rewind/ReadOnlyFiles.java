@@ -93,14 +93,14 @@ final class ReadOnlyFiles implements AutoCloseable {
     @Override
     public void close() {
         if (!writers.alive().isEmpty()) {
-            // pg_rewind outlives a cancelled task, and still has to open them.
+            // pg_rewind outlives a cancelled task, and may still need to write these files.
             return;
         }
         original.forEach((path, permissions) -> {
             try {
                 Files.setPosixFilePermissions(path, permissions);
             } catch (NoSuchFileException _) {
-                // The source does not have it.
+                // pg_rewind has removed the file, because the source does not have it.
             } catch (IOException e) {
                 LOG.log(
                         System.Logger.Level.WARNING,

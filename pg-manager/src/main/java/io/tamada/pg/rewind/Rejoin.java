@@ -115,7 +115,7 @@ public final class Rejoin {
         var _ = divergedWal.save(source, false);
     }
 
-    /// Finds why a member with these settings has no place for the WAL of lost commits.
+    /// Returns why a member with these settings has no directory for the WAL of lost commits; empty if it has one.
     public static Optional<Finding> checkPlaceForWal(ServerSettings settings) {
         return DivergedWal.obstacle(settings);
     }
@@ -127,7 +127,7 @@ public final class Rejoin {
 
     /// Must be called after each probe. Returns immediately.
     ///
-    /// @param lineage that of the local data
+    /// @param lineage the lineage of the local data
     public void maintain(Lineage lineage) {
         divergedWal.update(lineage);
     }

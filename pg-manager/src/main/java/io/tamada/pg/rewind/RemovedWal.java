@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
-/// Gets back from the source the WAL that `pg_rewind` reads and this server has removed.
+/// Fetches from the source the WAL that `pg_rewind` needs and that this server has already removed.
 ///
 /// `pg_rewind` reads backwards from the fork to the last shared checkpoint. Any checkpoint after
 /// the fork removes that WAL, also the one of a shutdown. The source retains it in this member's
@@ -26,8 +26,8 @@ final class RemovedWal {
     private static final System.Logger LOG = System.getLogger(RemovedWal.class.getName());
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
-    /// How far back the checkpoint is remains unknown, and each attempt reads all of the way again.
-    /// So the number doubles.
+    /// The number of segments to fetch next. It doubles each time, because the distance to the checkpoint is unknown,
+    /// and each run of `pg_rewind` reads back from the fork again.
     private long batch = 1;
 
     private final DataDirectory data;
@@ -35,7 +35,7 @@ final class RemovedWal {
     private final ServerAddress address;
     private final TimelineHistory history;
 
-    /// @param history that of the source
+    /// @param history the timeline history of the source
     RemovedWal(
             DataDirectory data,
             RewindSource source,
@@ -53,7 +53,7 @@ final class RemovedWal {
     boolean fetch(String wanted) {
         Path directory = data.walDirectory();
         if (Files.exists(directory.resolve(wanted))) {
-            // The failure has another cause.
+            // The segment exists, so pg_rewind has failed for another reason.
             return false;
         }
         long size = new HistoryFiles(data).segmentSize();
@@ -89,7 +89,8 @@ final class RemovedWal {
         return Files.exists(directory.resolve(wanted));
     }
 
-    /// The segment with the fork has other WAL on the source.
+    /// Whether the whole segment lies before the fork. The segment that contains the fork has different WAL on the
+    /// source.
     private boolean isShared(String name, long size) {
         WalSegment segment = WalSegment.parse(name, size);
         return segment != null

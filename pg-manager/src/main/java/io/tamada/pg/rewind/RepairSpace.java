@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Set;
 
-/// By how many bytes a repair makes the data grow on one volume.
+/// How much a rewind or a clone makes the data grow on one volume, in bytes.
 ///
-/// @param newWal the segments that only the source has
-/// @param oldWal the files that only this member has in its WAL directory
+/// @param newWal the size of the segments that only the source has
+/// @param oldWal the size of the files that only this member has in its WAL directory
 /// @param tables how much larger the source's default tablespace is; negative if it is smaller
-/// @param major the version of PostgreSQL
+/// @param major the major version of PostgreSQL
 record RepairSpace(long newWal, long oldWal, long tables, int major) {
     /// Since PostgreSQL 14, `pg_rewind` fetches files in batches of 1000 MB, and removes old files
     /// just before the last batch. Earlier versions fetch everything after the removal.
@@ -56,13 +56,13 @@ record RepairSpace(long newWal, long oldWal, long tables, int major) {
         return Math.max(0, growth(tables) - otherFiles);
     }
 
-    /// Returns what an optional copy leaves free. The source's unlogged tables are not measured, so
-    /// smaller tables do not count.
+    /// Returns the space that a rewind is expected to need, which optional saved WAL must leave free. The source's
+    /// unlogged tables are not measured, so no space is expected back if its tables are smaller.
     long expected() {
         return Math.max(0, growth(Math.max(0, tables)));
     }
 
-    /// Returns the same for a clone, which does not copy the WAL that the source retains.
+    /// Returns the space that a clone is expected to need. A clone does not copy the WAL that the source retains.
     long expectedForClone() {
         return Math.max(0, tables);
     }

@@ -271,7 +271,7 @@ final class Rewind {
 
     // Step 5: run pg_rewind.
 
-    /// After a success, the data is that of a standby, and is on disk.
+    /// Runs `pg_rewind`. After a success, the data is marked as a standby's and is flushed to disk.
     private void rewindData(
             ServerAddress address,
             Upstream upstream,
@@ -324,8 +324,8 @@ final class Rewind {
                 : RewoundWal.beginnings(read.latestTimeline(), history);
     }
 
-    /// For `--restore-target-wal`, `pg_rewind` reads the configuration of the last start. That of a
-    /// primary has no `restore_command`.
+    /// Whether `--restore-target-wal` can be used. `pg_rewind` takes `restore_command` from the configuration of the
+    /// last start, and a primary's configuration has none.
     private boolean canRestoreWalItself() throws IOException, InterruptedException {
         PgVersion version = programs.version();
         boolean separateConfig = !instance.settings().configDir.equals(data.root());
@@ -402,7 +402,7 @@ final class Rewind {
 
     // Step 6: make the data that of a standby, and record that the rewind is complete.
 
-    /// Giving up here would cost the data, so a failure is retried for a long time.
+    /// Giving up here would force a new clone, so a failure is retried for a long time.
     private void markAsStandby(Map<Timeline, Lsn> formerTimelines)
             throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {

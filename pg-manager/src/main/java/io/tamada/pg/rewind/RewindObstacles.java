@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Finds what would make `pg_rewind` fail after its first change. Its own `--dry-run` skips every
-/// write, and so finds none of what is wrong with the target.
+/// Finds problems that would make `pg_rewind` fail after it has begun to change the data. Its own `--dry-run` skips
+/// every write, and so does not find problems of the target directory.
 record RewindObstacles(DataDirectory data, SourceContent source) {
 
     private static final System.Logger LOG = System.getLogger(RewindObstacles.class.getName());
@@ -37,7 +37,7 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
         Optional<Finding> obstacle(RewindObstacles of) throws IOException, SQLException;
     }
 
-    /// Returns the first obstacle, and changes nothing. What cannot be examined is no obstacle.
+    /// Returns the first obstacle, and changes nothing. A check that cannot be carried out is skipped.
     static Optional<Finding> find(DataDirectory data, RewindSource source, ServerAddress address) {
         return first(
                 data,
@@ -90,9 +90,9 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
         LOG.log(System.Logger.Level.INFO, "Skipped a check before the rewind: {0}", Errors.text(e));
     }
 
-    /// `pg_rewind` sees such a directory under two names, and fails when it creates or removes an
-    /// entry for the second time. If the source has its own elsewhere, it deletes the tables, and
-    /// succeeds.
+    /// Finds a WAL directory or tablespace whose link points into the data directory. `pg_rewind` sees such a directory
+    /// under two names, and fails when it creates or removes an entry for the second time. If the source keeps that
+    /// directory elsewhere, `pg_rewind` deletes the tables and reports success.
     private Optional<Finding> linkedInside() throws IOException, SQLException {
         for (Path target : data.links().values()) {
             String name = data.nameOf(target);
@@ -106,7 +106,7 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
         return Optional.empty();
     }
 
-    /// A file that only the source has does no harm.
+    /// Whether the source has the same entries in this directory. A plain file that only the source has does no harm.
     private boolean hasSameEntries(String directory) throws IOException, SQLException {
         try (Stream<Path> tree = Files.walk(data.file(directory))) {
             Iterator<List<String>> batches =
@@ -135,7 +135,8 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
         return true;
     }
 
-    /// `pg_rewind` links to the source's location, and creates only what is below it.
+    /// Checks the locations of tablespaces that only the source has. `pg_rewind` links to the source's location, and
+    /// creates only what is below it.
     private Optional<Finding> newTablespace() throws IOException, SQLException {
         String version = "PG_" + data.version().majorText() + "_";
         for (Map.Entry<String, String> tablespace : source.tablespaces().entrySet()) {
@@ -160,7 +161,7 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
         return Optional.empty();
     }
 
-    /// Read-only files are left to [ReadOnlyFiles].
+    /// Finds local files and mount points that `pg_rewind` cannot handle. Read-only files are left to [ReadOnlyFiles].
     private Optional<Finding> ofTarget() throws IOException, SQLException {
         for (UnusualFile file : UnusualFile.in(data)) {
             String problem =
@@ -204,7 +205,7 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
     }
 
     private Optional<Finding> ofSource() throws SQLException {
-        // Earlier versions do not open an empty file.
+        // Before PostgreSQL 15, pg_rewind does not open an empty file, so a socket does no harm.
         if (source.session().major() >= 15
                 && source.entries(".").stream()
                         .anyMatch(name -> name.matches("\\.s\\.PGSQL\\.\\d+"))) {
@@ -214,12 +215,13 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
         return source.unreadable();
     }
 
-    /// Counts only what is certain to be needed, and all that the rewind may free.
+    /// Checks the free space. The estimate is optimistic: it includes only what is certain to be needed, and all that
+    /// the rewind may free.
     private Optional<Finding> space() throws IOException, SQLException {
         Path wal = data.walDirectory();
         long newWal = RepairSpace.newWal(data, Set.copyOf(RemoteWal.names(source.session())));
         if (Mounts.shortage(wal, newWal) == 0) {
-            // This spares most rewinds the measuring of every table file.
+            // In most cases the WAL fits, and the table files need not be measured.
             return Optional.empty();
         }
         long lacking =

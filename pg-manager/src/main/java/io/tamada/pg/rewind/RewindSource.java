@@ -31,12 +31,12 @@ final class RewindSource {
         this.sources = sources;
     }
 
-    /// Returns null if the upstream is no server. A site can have several hosts.
+    /// Returns null if the upstream is not a server. The address of a remote site can have several hosts.
     @Nullable ServerAddress address(Upstream upstream) {
         return RecoverySettings.address(upstream, settings.get());
     }
 
-    /// Returns the checks of what kind of server an address leads to.
+    /// Returns the checks of whether a server is suitable as a source.
     SourceCheck checks() {
         return sources;
     }
@@ -78,9 +78,9 @@ final class RewindSource {
         }
     }
 
-    /// The rewound data is consistent only at the source's WAL insert position. An idle source may
-    /// not have flushed that far, and after a page header no record ends there. A commit passes it,
-    /// and needs no privilege.
+    /// Commits an empty transaction on the source. The rewound data is consistent only at the source's WAL insert
+    /// position. An idle source may not have flushed that far, and no record ends there if the position follows a page
+    /// header. A commit moves past that position, and needs no privilege.
     void writeWal(ServerAddress source) {
         try (RemoteSession connection = asRewind(source)) {
             connection.rows(

@@ -32,18 +32,18 @@ import java.util.stream.Stream;
 
 /// The directories with the WAL of commits that a rewind or a clone has discarded.
 ///
-/// None is inside the data or the WAL directory: `pg_rewind` would delete it, and a base backup
-/// needs them empty. Among the places are all of those for the intent record, without which neither
-/// operation begins.
+/// None is inside the data directory or the WAL directory: `pg_rewind` would delete it, and a base backup needs them
+/// empty. The candidate locations include all those of the intent record, and neither operation begins unless one of
+/// these is writable.
 final class SavedWal {
 
     private static final System.Logger LOG = System.getLogger(SavedWal.class.getName());
 
-    /// Clients may have seen these commits acknowledged. Only an operator deletes them.
+    /// The suffix of a directory whose commits may have been acknowledged to clients. Only an operator deletes it.
     private static final String LOST = ".lost";
 
-    /// Probably no client has. These copies are optional: they make room for newer ones, and for a
-    /// repair.
+    /// The suffix of a directory whose commits were probably never acknowledged. It is deleted if newer WAL, a rewind
+    /// or a clone needs the space.
     private static final String UNCONFIRMED = ".unconfirmed";
 
     private static final String INCOMPLETE = ".incomplete";
@@ -52,7 +52,7 @@ final class SavedWal {
     private static final int UNCONFIRMED_MAX = 3;
     private static final long UNCONFIRMED_BYTES_MAX = 1L << 30;
 
-    /// What stays free for the list, and for the server that may share the disk.
+    /// The space that is left free for the list of commits, and for the server, which may share the disk.
     private static final long RESERVE_BYTES = 64L << 20;
 
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
@@ -86,11 +86,12 @@ final class SavedWal {
         return find(LOST);
     }
 
-    /// Saves commits durably in the first place that takes them, unless an earlier attempt has.
+    /// Saves the WAL of the commits durably in the first location that can hold it, unless an earlier attempt has done
+    /// so.
     ///
-    /// @param acknowledged whether clients may have seen them acknowledged
-    /// @param repair what the copy leaves free unless they may have been
-    /// @return their directory
+    /// @param acknowledged whether the commits may have been acknowledged to clients
+    /// @param repair the space that must stay free for the rewind or clone; ignored for acknowledged commits
+    /// @return the directory with the saved WAL
     Path save(LostCommits commits, boolean acknowledged, Room repair)
             throws IOException, InterruptedException {
         String stem = prefix() + commits.name();
@@ -99,7 +100,7 @@ final class SavedWal {
         for (Path earlier : find(kind)) {
             if (earlier.endsWith(stem + kind)
                     && files.stream().allMatch(file -> Files.exists(copy(file, earlier)))) {
-                // That attempt may have ended right after the renaming.
+                // The earlier attempt may have ended after the rename, but before the flush.
                 TreeFlush.flush(List.of(earlier));
                 return earlier;
             }
@@ -169,7 +170,7 @@ final class SavedWal {
         return directory.resolve(file.getFileName());
     }
 
-    /// Finds why not even one segment could be saved. Changes nothing.
+    /// Returns why not even one segment could be saved; empty if one can. Changes nothing.
     Optional<Finding> obstacle() {
         try {
             var _ = places().write(place -> check(place, data.segmentSize() + RESERVE_BYTES));
@@ -214,8 +215,8 @@ final class SavedWal {
         }
     }
 
-    /// Deletes the unconfirmed commits that take room which a repair needs, the oldest first. They
-    /// stay if the repair would not fit without them either.
+    /// Deletes the saved WAL of unacknowledged commits, the oldest first, if a rewind or a clone needs the space. It is
+    /// kept if the space would not be enough even then.
     void makeRoomFor(Room repair) throws IOException {
         List<Path> copies = find(UNCONFIRMED);
         copies.sort(Comparator.comparingLong(directory -> directory.toFile().lastModified()));
@@ -251,7 +252,7 @@ final class SavedWal {
         return files.stream().mapToLong(file -> file.toFile().length()).sum();
     }
 
-    /// Members may share the configured place, so only this member's directories count.
+    /// Returns this member's directories with the given suffix. Other members may use the same configured location.
     private List<Path> find(String kind) throws IOException {
         Pattern own =
                 Pattern.compile(
@@ -274,7 +275,7 @@ final class SavedWal {
         return settings.name.value().replace('/', '_') + "-";
     }
 
-    /// A default place may be in a directory that everyone can write to.
+    /// A default location may be in a world-writable directory. It is used only if the agent's user owns it then.
     private boolean isUsable(Path place) throws IOException {
         try {
             return Files.isDirectory(place)
@@ -306,7 +307,8 @@ final class SavedWal {
                         .toList());
     }
 
-    /// A container's own file system is deleted with the container, so it comes last.
+    /// Returns the locations in order of preference. A container's own file system is deleted with the container, so it
+    /// comes last.
     private SidePlaces byPreference() {
         Comparator<Path> order =
                 Comparator.comparing(

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Gives up a `pg_rewind` that has outlived its task, and waits for a source that has frozen. The
-/// kernel of such a host still answers the keepalives, so the program would wait forever.
+/// Kills a `pg_rewind` that has outlived its task, and waits for a source that has frozen. The kernel of such a host
+/// still answers TCP keepalives, so the program would wait forever.
 final class StalledRewind {
 
     private static final Duration IDLE = Duration.ofSeconds(3);
@@ -34,14 +34,14 @@ final class StalledRewind {
         this.role = role;
     }
 
-    /// Data that could not be compared is started without an upstream, so the leader is the server
-    /// with which that was last tried.
+    /// If the divergence check has failed, the standby is started without an upstream. The leader is then taken to be
+    /// the server of the last attempted check.
     void endBeforeStart() throws InterruptedException {
         end(role.lastCompared());
     }
 
-    /// Killing it may cost the data. So another server must lead by now, the program must be idle,
-    /// and its own source must not respond.
+    /// Killing `pg_rewind` may force a new clone. So it is killed only if another server leads by now, the program is
+    /// idle, and its own source does not respond.
     void end(Upstream leader) throws InterruptedException {
         ServerAddress wanted = source.address(leader);
         List<OsProcess> programs = wanted == null ? List.of() : orphans.all();

@@ -55,8 +55,8 @@ public record WalComparison(Local local, @Nullable TimelineHistory ours, Source 
     /// The first WAL of the local timeline, which both servers have written.
     public record Start(Lsn from, Lsn to) {}
 
-    /// Returns the WAL whose bytes [#verdict] needs compared; null if it needs none. Two promotions
-    /// can have the same number and position, and differ only in their first record.
+    /// Returns the range of WAL that must be compared byte by byte for [#verdict]; null if none. Two timelines can have
+    /// the same number and start position, and differ only in their first record.
     public @Nullable Start startToCompare() {
         Lsn end = source.timeline.equals(local.timeline) ? source.position : fork();
         return ours == null || ours.isEmpty() || end == null || byHistory() != null
@@ -93,7 +93,7 @@ public record WalComparison(Local local, @Nullable TimelineHistory ours, Source 
                 : replayed;
     }
 
-    /// The same for the WAL up to the local position.
+    /// Decides only by the WAL up to the local position, without regard to WAL that is not replayed yet.
     public Divergence verdict(boolean startDiffers, @Nullable Lsn endOfWal) {
         Divergence early = byHistory();
         if (early != null) {

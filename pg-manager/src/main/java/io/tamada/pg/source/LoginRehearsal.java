@@ -22,7 +22,7 @@ import java.util.Set;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the logins of one configuration, for the rehearsals and the doctor.
+/// Tries the logins that a configuration defines, for the failover rehearsals and the doctor.
 public final class LoginRehearsal {
     /// Calls each function that `pg_rewind` needs.
     private static final String AS_REWIND =
@@ -35,7 +35,7 @@ public final class LoginRehearsal {
     /// A member may publish the time in milliseconds, and older servers compute it as a float.
     private static final long START_TOLERANCE_MILLIS = 2;
 
-    /// The SQLSTATE for a login that the client has no means to make.
+    /// The SQLSTATE for a login that cannot be attempted, for example because a program is missing.
     private static final String NO_LOGIN = "08004";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -69,7 +69,7 @@ public final class LoginRehearsal {
         return logins.local().address();
     }
 
-    /// Returns the TCP address of that server.
+    /// Returns the TCP address of the agent's own server.
     public ServerAddress localTcpAddress() {
         return logins.localAddress(false);
     }
@@ -88,7 +88,7 @@ public final class LoginRehearsal {
         return Sql.open(superuserAt(address));
     }
 
-    /// Whether `psql` can make the login of [#superuser] that has failed.
+    /// Whether `psql` can log in as the superuser, after [#superuser] has failed with the given error.
     public boolean libpqAdmitsSuperuser(ServerAddress address, SQLException failure) {
         if (Sql.isTimeout(failure)
                 || (Sql.isPasswordRefused(failure) && settings.superuser.password() != null)) {
@@ -101,7 +101,7 @@ public final class LoginRehearsal {
         }
     }
 
-    /// The first login also loads the driver and TLS, which is slow on a busy host.
+    /// Uses a long timeout, because the first login also loads the driver and TLS, which is slow on a busy host.
     private Sql.Target superuserAt(ServerAddress address) {
         Sql.Target local = logins.local();
         return (address.equals(local.address())
@@ -118,7 +118,7 @@ public final class LoginRehearsal {
                         session -> session.one("IDENTIFY_SYSTEM"));
     }
 
-    /// The same, with a check of who has responded.
+    /// Logs in as a standby does, and checks that the expected server has responded.
     ///
     /// @return how the server differs; null if it may be the expected one
     public @Nullable String replicate(ExpectedServer server) throws SQLException {
@@ -159,8 +159,8 @@ public final class LoginRehearsal {
         @Nullable String run(RemoteSession session) throws SQLException;
     }
 
-    /// The agent may use the driver, but PostgreSQL's programs use libpq, which is stricter about
-    /// key files, revocation lists and variables.
+    /// Runs the query, and repeats the login with libpq if it was made with the JDBC driver. PostgreSQL's programs use
+    /// libpq, which is stricter about key files, revocation lists and environment variables.
     private @Nullable String attempt(Sql.Target target, Query query) throws SQLException {
         String result;
         try (RemoteSession session = logins.open(target)) {

@@ -42,9 +42,9 @@ public final class SourceCheck {
         this.logins = logins;
     }
 
-    /// Checks that the member from which a task copies is still at its address.
+    /// Checks that the server from which a task copies belongs to this cluster.
     ///
-    /// @return nothing unless a server of another cluster has answered
+    /// @return a finding only if a server of another cluster has answered
     public Optional<Finding> stranger(PostgresTask task, @Nullable SystemId cluster) {
         Upstream source =
                 switch (task) {
@@ -103,13 +103,15 @@ public final class SourceCheck {
         }
     }
 
-    /// The same with an open replication connection.
+    /// Checks that the server is a primary, with an open replication connection. A second login, if one is needed, gets
+    /// the long timeout of a repair.
     public Optional<Finding> refusalForRepair(ServerAddress address, RemoteSession replication)
             throws SQLException {
         return refusal(logins.asRewind(address).forRepair(), replication);
     }
 
-    /// The same for a caller that cannot wait for a slow login.
+    /// Checks that the server is a primary, with an open replication connection, for a caller that cannot wait for a
+    /// slow login.
     public Optional<Finding> refusal(ServerAddress address, RemoteSession replication)
             throws SQLException {
         return refusal(logins.asRewind(address), replication);
@@ -178,7 +180,8 @@ public final class SourceCheck {
                         ""));
     }
 
-    /// Uses another session of the same kind, with a longer timeout.
+    /// Runs a checkpoint in a second session with a longer timeout. That session uses the driver or libpq, as the given
+    /// one does.
     private boolean checkpoint(ServerAddress address, RemoteSession like)
             throws SQLException, InterruptedException {
         Duration timeout = Duration.ofMinutes(30);
@@ -192,7 +195,8 @@ public final class SourceCheck {
         }
     }
 
-    /// A session that waits for a result does not notice that the host is lost.
+    /// Whether the server still responds. The session that waits for the checkpoint would not notice that the host is
+    /// lost.
     private static boolean responds(RemoteSession session) {
         try {
             return session.one("SELECT 1") != null;

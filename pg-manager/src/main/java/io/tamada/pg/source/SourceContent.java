@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The files of the server from which a member copies, as far as the privileges of `pg_rewind` show
-/// them. These functions follow symbolic links, and do not tell a special file from an empty one.
+/// Reads the source server's data directory through the SQL functions that `pg_rewind` uses. These functions follow
+/// symbolic links, and do not distinguish a special file from an empty one.
 public record SourceContent(RemoteSession session) {
 
     /// The timeout that the session needs for [#unreadable] and [#tableBytes].
@@ -77,7 +77,8 @@ public record SourceContent(RemoteSession session) {
     ///
     /// @return the obstacle to a rewind if the server cannot read a file or directory
     public Optional<Finding> unreadable() throws SQLException {
-        // A missing privilege has the same SQLSTATE, and proves nothing about the files.
+        // Fail here if the role lacks a privilege. That error has the same SQLSTATE as an unreadable file, and must not
+        // be mistaken for one.
         session.rows(
                 "SELECT pg_read_binary_file('PG_VERSION', 0, 0, true), pg_stat_file('PG_VERSION', true), pg_ls_dir('pg_tblspc', true, false)");
         // The planner expects millions of rows, and compiling the query takes far longer than
@@ -98,8 +99,8 @@ public record SourceContent(RemoteSession session) {
         }
     }
 
-    /// Returns what a base backup copies of the default tablespace: all but the unlogged and
-    /// temporary tables.
+    /// Returns the bytes that a base backup copies from the default tablespace, which excludes unlogged and temporary
+    /// tables.
     public long tableBytes() throws SQLException {
         String bytes =
                 session.one(

@@ -3,30 +3,30 @@ package io.tamada.pg.task;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which sessions end while a standby's replay waits at one WAL record.
+/// Decides which sessions to terminate while a recovery conflict holds up a standby's replay at one WAL record.
 ///
-/// The holders of a lock and of an old snapshot can be identified. Nothing shows who pins a buffer,
-/// or which transaction had such a snapshot earlier. If replay stays at the record, the oldest
-/// transactions of its database therefore end, twice as many each time.
+/// The holders of a lock and of an old snapshot can be identified. PostgreSQL does not show who pins a buffer, or which
+/// transaction had such a snapshot earlier. If replay stays at the record, the oldest transactions of its database are
+/// therefore terminated, twice as many each time.
 ///
-/// @param position where replay waits
-/// @param sinceNanos when it was first seen there, or sessions were last told to end
-/// @param guesses how many transactions end next, if none is identified
+/// @param position the LSN at which replay waits
+/// @param sinceNanos when replay was first seen there, or when sessions were last terminated
+/// @param guesses how many transactions to terminate next if no session is identified
 public record BlockerPlan(String position, long sinceNanos, long guesses) {
 
-    /// How often to ask for a step.
+    /// How often to call [#next].
     public static final Duration INTERVAL = Duration.ofMillis(100);
 
     /// How long a promotion leaves conflicts to `max_standby_streaming_delay`, which may be
     /// unlimited.
     public static final Duration AT_PROMOTION = Duration.ofSeconds(2);
 
-    /// The startup process looks at least once a second whether a transaction has ended.
+    /// How long the startup process may need to notice that a transaction has ended. It checks at least once a second.
     private static final Duration NOTICED = Duration.ofMillis(1200);
 
-    /// @param identified whether a session is known to be in the way, or is still exiting
-    /// @param startupSleeps false while the startup process waits for a CPU, and so may not have
-    ///   noticed that its way is free
+    /// @param identified whether a session is known to block replay, or is still exiting
+    /// @param startupSleeps false while the startup process waits for a CPU, and so may not have noticed that the
+    ///     conflict is gone
     public record Facts(boolean identified, boolean startupSleeps, long nowNanos) {}
 
     public sealed interface Step {

@@ -65,8 +65,8 @@ final class PreparedRecovery {
         programs = instance.programs();
     }
 
-    /// Playbooks restore every member to the target, and promote one. The others then have nothing
-    /// left to protect, and get the history of the new timeline in place of their target.
+    /// Checks that the data may start as a standby. Recovery playbooks restore every member to the target, and promote
+    /// one. The others may then follow it, so this fetches the history file of its new timeline for them.
     ///
     /// @return why the data must not start as a standby
     Optional<Finding> release(Upstream upstream) throws IOException, InterruptedException {
@@ -75,7 +75,7 @@ final class PreparedRecovery {
             return Optional.empty();
         }
         String unknown = "";
-        // A standby starts without an upstream while the comparison with a leader is open.
+        // A standby is started without an upstream until it is known whether it has diverged from the leader.
         Upstream source = upstream.isNone() ? role.lastCompared() : upstream;
         try {
             if (isOnLaterTimeline(source, upstream.isNone())) {
@@ -116,7 +116,7 @@ final class PreparedRecovery {
         return null;
     }
 
-    /// @param asPrimary whether the source must show that it still leads
+    /// @param asPrimary whether the source must also still be a primary
     private boolean isOnLaterTimeline(Upstream source, boolean asPrimary)
             throws IOException, SQLException, InterruptedException {
         ServerAddress address = RecoverySettings.address(source, instance.settings());

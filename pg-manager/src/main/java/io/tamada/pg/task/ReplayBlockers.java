@@ -19,15 +19,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out a [BlockerPlan]. PostgreSQL does not name the sessions for which replay waits, but
-/// `pg_locks` shows who holds a lock, and the next WAL record shows which snapshots are too old.
+/// Terminates the sessions that block WAL replay, as a [BlockerPlan] decides. PostgreSQL does not name these sessions,
+/// but `pg_locks` shows who holds a lock, and the next WAL record shows which snapshots are too old.
 ///
-/// Not thread-safe.
+/// This class is not thread-safe.
 final class ReplayBlockers {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
-    /// Shared catalogs have the database 0.
+    /// Finds the database OID in a record's description. It does not match OID 0, which stands for the shared catalogs.
     private static final Pattern DATABASE = Pattern.compile("rel:? \\d+/([1-9]\\d*)/");
 
     private static final Pattern HORIZON =
@@ -41,7 +41,7 @@ final class ReplayBlockers {
               WHERE held.granted AND NOT wanted.granted)\
             """;
 
-    /// With `track_activities = off`, `xact_start` is null.
+    /// This condition uses `pg_locks`, because `xact_start` is null with `track_activities = off`.
     private static final String IN_TRANSACTION =
             "pid IN (SELECT pid FROM pg_locks WHERE locktype = 'virtualxid' AND granted)";
 
@@ -53,7 +53,7 @@ final class ReplayBlockers {
     /// The description of the record at which replay waits.
     private String record = "";
 
-    /// The PIDs of the sessions that were last told to end.
+    /// The PIDs of the sessions that were terminated last, and may still be exiting.
     private List<String> ending = List.of();
 
     ReplayBlockers(PgInstance instance, KeptSession sql, Actions actions) {
@@ -62,9 +62,9 @@ final class ReplayBlockers {
         this.actions = actions;
     }
 
-    /// Takes the next step.
+    /// Carries out the next step of the plan, which may be to wait.
     ///
-    /// @return false if replay waits for no query
+    /// @return false if no query blocks replay
     boolean end() throws SQLException, InterruptedException {
         String position =
                 sql.one("SELECT pg_last_wal_replay_lsn()::text WHERE " + ConflictingQueries.EXIST);
@@ -113,7 +113,7 @@ final class ReplayBlockers {
                 Action.END_REPLAY_BLOCKERS, why, Effects.terminate(sql::one, sessions));
     }
 
-    /// On a busy host, the startup process may still wait for a CPU when its time has come.
+    /// On a busy host, the startup process may be waiting for a CPU, and so may not have checked the conflict again.
     private boolean hasLooked() {
         OsProcess startup = ServerProcesses.listedStartup(instance.postmaster());
         return startup == null || startup.isSleeping();
@@ -121,7 +121,7 @@ final class ReplayBlockers {
 
     private static String hasOldSnapshot(String record) {
         Matcher horizon = HORIZON.matcher(record);
-        // Only the transactions before this kind of cutoff are frozen.
+        // A FREEZE_PAGE record with a cutoff affects only transactions strictly older than the cutoff.
         String older = record.startsWith("FREEZE_PAGE cutoff") ? ">" : ">=";
         return horizon.find()
                 ? "age(backend_xmin) %s age('%s'::xid)".formatted(older, horizon.group(1))

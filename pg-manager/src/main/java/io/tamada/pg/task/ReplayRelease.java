@@ -15,10 +15,12 @@ import java.time.Duration;
 
 /// Lets a standby's replay go on after a pause or a conflict with queries.
 final class ReplayRelease {
-    /// The policy repeats its order for as long as commits wait.
+    /// The longest time that one order keeps terminating sessions. The policy repeats the order for as long as commits
+    /// wait.
     private static final Duration ORDER_LASTS = Duration.ofSeconds(10);
 
-    /// A backlog may hold more conflicts, which would each wait for the next order.
+    /// How long to watch for another conflict. Unreplayed WAL may hold more, and each would otherwise wait for the next
+    /// order.
     private static final Duration NEXT_CONFLICT = Duration.ofMillis(500);
 
     private final TimeSource time;
@@ -33,7 +35,7 @@ final class ReplayRelease {
         this.blockers = blockers;
     }
 
-    /// Ends the sessions that are in the way in the background.
+    /// Resumes replay. Sessions that block it are terminated in the background.
     OrderResult resume() {
         try {
             boolean blocked = "t".equals(sql.one("SELECT " + ConflictingQueries.EXIST));

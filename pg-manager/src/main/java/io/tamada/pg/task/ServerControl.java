@@ -129,7 +129,7 @@ public final class ServerControl {
         replayRelease = new ReplayRelease(background, sql, replayBlockers(instance, sql, actions));
     }
 
-    /// Each user gets its own, because they run on different threads.
+    /// Creates a separate instance for each caller, because the callers run on different threads.
     private static ReplayBlockers replayBlockers(
             PgInstance instance, KeptSession sql, Actions actions) {
         return new ReplayBlockers(instance, sql, actions);

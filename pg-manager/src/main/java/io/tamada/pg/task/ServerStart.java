@@ -453,7 +453,7 @@ final class ServerStart {
 
     // The ways in which a start fails.
 
-    /// The server was not run, so this failure says nothing about its data.
+    /// Reports that the postmaster could not be launched. Such a failure is no sign of damaged data.
     private TaskResult notLaunched(IOException e, long fence) {
         String problem = "could not start PostgreSQL: " + e;
         run.failedToStart(problem);

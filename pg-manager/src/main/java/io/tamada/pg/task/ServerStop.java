@@ -61,7 +61,7 @@ final class ServerStop {
     private static final Duration CONTROL_FILE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration POLL = Duration.ofMillis(5);
 
-    /// The logging collector exits just after the postmaster.
+    /// How long to wait for the remaining processes. The logging collector exits just after the postmaster.
     private static final Duration LAST_PROCESSES = Duration.ofMillis(200);
 
     /// The disconnection of logical consumers is reported for this long.
@@ -263,7 +263,7 @@ final class ServerStop {
         if (options.mode() == Mode.IMMEDIATE) {
             postmaster.shutDown(server, Signal.QUIT);
         } else {
-            // It is created before the signal, because it queries the server.
+            // Create this before sending the signal, because its constructor queries the server.
             FastShutdown shutdown = new FastShutdown(server, plan, options.lastWal());
             postmaster.shutDown(server, Signal.INT);
             shutdown.supervise();
@@ -378,9 +378,8 @@ final class ServerStop {
                             .toList());
         }
 
-        /// Returns the processes that the shutdown waits for now. A process counts only if the
-        /// previous sample had it too, which excludes the backends of refused clients. The
-        /// postmaster waits for the archiver last.
+        /// Returns the processes that the shutdown is waiting for. A process is included only if it was in the previous
+        /// sample too, which excludes the backends of refused clients. The postmaster waits for the archiver last.
         private List<OsProcess> awaitedProcesses() {
             List<OsProcess> now = ServerProcesses.awaitedByShutdown(postmaster);
             List<OsProcess> before = Objects.requireNonNullElse(lastAwaited, now);

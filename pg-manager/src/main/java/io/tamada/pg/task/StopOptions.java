@@ -26,9 +26,9 @@ record StopOptions(
     enum LastWal {
         /// The server may not run again, so the shutdown waits for the archiver.
         THIS_RUN,
-        /// The server is started again in the same role.
+        /// The server is started again in the same role, and archives the remaining WAL then.
         NEXT_RUN,
-        /// The server becomes a standby.
+        /// The server becomes a standby, so the agent archives the remaining WAL if it can.
         AGENT
     }
 

@@ -5,32 +5,34 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what a shutdown in progress needs. A fast shutdown may take any time while it makes
-/// progress. If it stalls, the WAL senders that block it are ended; their consumers lose nothing,
-/// because the slots remain. An immediate shutdown and SIGKILL come last.
+/// Decides when to intervene in a shutdown. A fast shutdown may take any time while it makes progress. If it stalls,
+/// the WAL senders that block it are terminated; their consumers lose nothing, because the slots remain. An immediate
+/// shutdown and SIGKILL come last.
 ///
-/// @param timeout how long each mode may take; null to leave a fast shutdown only on a stall
+/// @param timeout how long each shutdown mode may take; null to escalate a fast shutdown only if it stalls
 /// @param stallLimit how long a fast shutdown may make no progress at all
-/// @param toAnotherSite whether a standby cluster continues the WAL. If it is cut off, it cannot
-///   fetch the rest later, so its sender may stall for longer.
+/// @param toAnotherSite whether a standby cluster takes over. If it is disconnected, it cannot fetch the rest of the
+///     WAL later, so its WAL sender may stall for longer.
 public record StopPlan(@Nullable Duration timeout, Duration stallLimit, boolean toAnotherSite) {
 
-    /// A sender whose socket is full needs a second signal: after the first it waits to send its
-    /// error message.
+    /// How often the shutdown is checked. A WAL sender whose socket is full needs a second signal, because after the
+    /// first it waits to send its error message.
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
-    /// PostgreSQL writes the shutdown checkpoint only when every logical consumer has confirmed
-    /// everything, and every other sender has sent it.
+    /// How long WAL senders may stall the shutdown before its checkpoint. PostgreSQL writes that checkpoint only when
+    /// every logical consumer has confirmed all WAL, and every other sender has sent it.
     private static final Duration BEFORE_CHECKPOINT = Duration.ofSeconds(2);
 
-    /// Afterwards it waits until every standby has confirmed the checkpoint.
+    /// How long WAL senders may stall the shutdown after its checkpoint. PostgreSQL waits until every standby has
+    /// confirmed that checkpoint.
     private static final Duration AFTER_CHECKPOINT = Duration.ofSeconds(5);
 
-    /// It also waits until all WAL is archived, while clients may be waiting for this server.
+    /// How long the archiver may go on after the shutdown checkpoint. PostgreSQL waits until all WAL is archived, while
+    /// clients may be waiting for this server.
     private static final Duration ARCHIVING = Duration.ofSeconds(3);
 
-    /// In recent minor releases, a WAL receiver that waits for its upstream to catch up ignores a
-    /// fast shutdown for a minute. It has nothing to flush.
+    /// How long an idle WAL receiver may delay the shutdown. In recent minor releases, a WAL receiver that waits for
+    /// its upstream to catch up ignores a fast shutdown for a minute. It has nothing to flush.
     private static final Duration IDLE_RECEIVER = Duration.ofSeconds(2);
 
     private static final Duration IMMEDIATE_WAIT = Duration.ofSeconds(10);
@@ -42,12 +44,12 @@ public record StopPlan(@Nullable Duration timeout, Duration stallLimit, boolean 
     /// @param unread whether its peer has stopped reading
     public record Sender(long pid, @Nullable String slot, boolean unread) {}
 
-    /// A fast shutdown at one moment.
+    /// The state of a fast shutdown at one moment.
     ///
-    /// @param sinceLast the time since the previous facts, or since the signal
-    /// @param stalled how long the processes that it waits for have done nothing
+    /// @param sinceLast the time since the previous check, or since the signal
+    /// @param stalled how long the processes that the shutdown waits for have done nothing
     /// @param sinceCheckpoint null until the shutdown checkpoint is written
-    /// @param archivedLater whether WAL that the server leaves is archived after it
+    /// @param archivedLater whether WAL that is still unarchived will be archived after the shutdown
     public record Facts(
             Duration elapsed,
             Duration sinceLast,
@@ -72,7 +74,7 @@ public record StopPlan(@Nullable Duration timeout, Duration stallLimit, boolean 
         return configured.compareTo(STALL_MAX) < 0 ? configured : STALL_MAX;
     }
 
-    /// Returns how long to wait for the exit before the next facts.
+    /// Returns how long to wait for the server to exit before the next check.
     public Duration nextLook(Duration elapsed) {
         return timeout != null && reaches(elapsed.plus(INTERVAL), timeout)
                 ? timeout.minus(elapsed)
@@ -108,8 +110,9 @@ public record StopPlan(@Nullable Duration timeout, Duration stallLimit, boolean 
         return List.copyOf(steps);
     }
 
-    /// Standbys that have stopped reading come first, unless that is true of all: then none would
-    /// have the end of the WAL.
+    /// Returns the WAL senders to terminate. Those of logical slots go first, and then those of standbys that have
+    /// stopped reading. If all standbys have stopped reading, they get more time, because none would have the end of
+    /// the WAL.
     private List<Sender> blocking(Facts facts) {
         if (!reaches(facts.stalled(), BEFORE_CHECKPOINT)) {
             return List.of();

@@ -51,7 +51,7 @@ public final class HistoryFiles {
         return isReal(file(timeline));
     }
 
-    /// The same for a file.
+    /// Whether the file is readable and is not a placeholder.
     public static boolean isReal(Path file) {
         try {
             return !PostgresText.read(file).equals(PostgresText.of(PLACEHOLDER));

@@ -17,13 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Gets a standby past an incomplete record that a promotion has abandoned.
+/// Helps a standby past an incomplete WAL record at the point where another server was promoted.
 ///
-/// Recovery keeps waiting for the rest of that record, also on the new timeline and after a
-/// restart. If the rest belongs in a later segment, the standby asks its upstream for that segment,
-/// and not for the one with the fork point. It is refused until the new primary has written that
-/// far, and then it panics, after it has confirmed what it received. With the new timeline's first
-/// segment, it never sees the record.
+/// Recovery keeps waiting for the rest of that record, even on the new timeline and after a restart. If the rest
+/// belongs in a later segment, the standby requests that segment from its upstream, and not the one with the fork
+/// point. The request is refused until the new primary has written that far. The standby then confirms what it
+/// receives, and panics. If it has the first segment of the new timeline, it never sees the record.
 final class IncompleteRecord {
     private static final System.Logger LOG = System.getLogger(IncompleteRecord.class.getName());
 
@@ -32,7 +31,7 @@ final class IncompleteRecord {
     private final DataDirectory data;
     private final ControlFile control;
 
-    /// The latest timeline whose start the replay has left behind.
+    /// The latest timeline whose start replay has safely passed, so that it need not be checked again.
     private volatile int settled = 1;
 
     /// @param last the standby's segment in which the record begins
@@ -56,8 +55,8 @@ final class IncompleteRecord {
         }
     }
 
-    /// Gives a stopped standby that segment up to the fork point, as a WAL receiver would have. A
-    /// failure is only logged, because it must not prevent a start.
+    /// Creates the first segment of the next timeline on a stopped standby, with the WAL up to the fork point, as a WAL
+    /// receiver would have. A failure is only logged, because it must not prevent a start.
     void bypass(int own, int later) throws InterruptedException {
         try {
             Fork fork = find(own, later);

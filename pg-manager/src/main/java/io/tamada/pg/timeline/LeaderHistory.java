@@ -30,15 +30,15 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.util.List;
 
-/// Tells a restored backup the history of its upstream, before its first start.
+/// Fetches the upstream's timeline history for a restored backup, before its first start.
 ///
-/// Recovery reads the archive before it connects, and the archive may not have the leader's
-/// timeline yet. Without the history file, recovery would follow an abandoned timeline. Without the
-/// first segment, it would fall back on the parent's, and replay that past the fork point.
+/// Recovery reads the archive before it connects, and the archive may not have the leader's timeline yet. Without the
+/// history file, recovery would follow an abandoned timeline. Without the timeline's first segment, it would fall back
+/// on that of the parent timeline, and replay past the fork point.
 public final class LeaderHistory {
     private static final System.Logger LOG = System.getLogger(LeaderHistory.class.getName());
 
-    /// `pg_waldump` reads the header of any segment in the directory.
+    /// At least the header is fetched, because `pg_waldump` may read the header of any segment in the directory.
     private static final int SEGMENT_HEADER_BYTES = 40;
 
     private LeaderHistory() {}
@@ -99,7 +99,8 @@ public final class LeaderHistory {
                     control.segmentSize());
         }
         if (forks.size() > 1) {
-            // The local WAL may go on past the first fork. A stream has used up its connection.
+            // The local WAL may continue past the first fork. This needs a new connection, because one that has
+            // streamed WAL cannot be used again.
             try (RemoteSession connection = logins.open(source)) {
                 fetchFirstSegment(
                         data,
@@ -119,7 +120,7 @@ public final class LeaderHistory {
                     SourceHistory.file(source, timeline),
                     DurableFiles.permissionsIn(data.root()));
         } catch (SQLException e) {
-            // A number that the leader has passed over may be only in the archive.
+            // The history file of a timeline that the leader has skipped may be only in the archive.
             if (!WalStream.isGone(e)) {
                 throw e;
             }

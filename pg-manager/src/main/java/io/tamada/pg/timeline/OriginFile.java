@@ -66,7 +66,8 @@ public final class OriginFile {
         job.request(this::flush);
     }
 
-    /// Completes a write. After a failure, the engine finds the old content and stores it again.
+    /// Writes the pending origin, if there is one. After a failure, the engine finds the old content and stores the
+    /// origin again.
     public synchronized void flush() {
         TimelineOrigin origin = unsaved.get();
         if (origin == null) {

@@ -11,10 +11,10 @@ import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out from the files whether a standby has replayed the WAL that it started with.
+/// Determines from the WAL files whether a standby has replayed all WAL that it had at its start.
 ///
-/// A standby that has not tried a stream shows this only by waiting for WAL. One that keeps asking
-/// a slow archive is never seen to wait, and PostgreSQL 9.6 does not show its waits. Thread-safe.
+/// Otherwise, a standby that has not tried to stream shows this only by waiting for WAL. A standby that keeps polling a
+/// slow archive is never seen to wait, and PostgreSQL 9.6 does not show its waits. This class is thread-safe.
 public final class OwnWal {
 
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
@@ -29,8 +29,8 @@ public final class OwnWal {
         this.instance = instance;
     }
 
-    /// @param timeline the one that is being replayed
-    /// @return false also if that is unknown
+    /// @param timeline the timeline that is being replayed
+    /// @return false if WAL remains to be replayed, or if that is unknown
     public boolean isReplayed(Timeline timeline, Lsn replayed) throws InterruptedException {
         OsProcess startup = ServerProcesses.listedStartup(instance.postmaster());
         if (startup == null) {
@@ -54,7 +54,7 @@ public final class OwnWal {
             return null;
         }
         try {
-            // A recovery that is kept on one timeline never reads a later one.
+            // With a numeric recovery_target_timeline, recovery never reads a later timeline.
             String target = instance.files().writtenRecoverySetting("recovery_target_timeline");
             WalFiles wal = new WalFiles(instance.data(), layout);
             int last =

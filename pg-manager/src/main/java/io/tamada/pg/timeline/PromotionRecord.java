@@ -64,7 +64,7 @@ final class PromotionRecord {
                 || entry.getInt(TIMELINE) != timeline.value()) {
             return false;
         }
-        // A standby may have received only a part of it.
+        // Verify the checksum, because a standby may have received only a part of the record.
         CRC32C checksum = new CRC32C();
         checksum.update(entry.slice(HEADER, entry.limit() - HEADER));
         checksum.update(entry.slice(0, CHECKSUM));

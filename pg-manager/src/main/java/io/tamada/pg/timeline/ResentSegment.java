@@ -34,7 +34,7 @@ public final class ResentSegment {
 
     private ResentSegment() {}
 
-    /// After a power failure any page may be missing, because the receiver has flushed none of
+    /// Checks every page. After a power failure any page may be missing, because the WAL receiver has flushed none of
     /// them.
     public static void completeBeforeStart(DataDirectory data) {
         complete(data, true);

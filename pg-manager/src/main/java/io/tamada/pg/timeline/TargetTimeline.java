@@ -39,13 +39,15 @@ public final class TargetTimeline {
     private static final String SETTING = "recovery_target_timeline";
     private static final String LATEST = "latest";
 
-    /// How long a standby may lack a WAL stream before a foreign timeline is taken for the cause.
+    /// How long a standby may be without streaming before a timeline that is not the cluster's is assumed to be the
+    /// cause.
     private static final Duration STALLED = Duration.ofSeconds(10);
 
     private static final Duration RESTORE_INTERVAL = Duration.ofSeconds(5);
     private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(10);
 
-    /// A standby with WAL of its own may be needed for an election, and asks again when it runs.
+    /// The time allowed for fetching a history file before a start. It is short, because a standby with its own WAL may
+    /// be needed for an election, and asks the archive again once it runs.
     private static final Duration RESTORE_BEFORE_START = Duration.ofSeconds(3);
 
     private final PgInstance instance;
@@ -57,7 +59,8 @@ public final class TargetTimeline {
     private final Job restoring;
     private volatile NavigableSet<Integer> cluster = new TreeSet<>();
 
-    /// The newest history file at the last start. No file up to it is a reason to restart again.
+    /// The newest timeline that had a history file at the last start. History files up to this one are no reason to
+    /// restart again.
     private volatile int considered;
 
     /// The newest timeline at the last start, if the data was already past its fork point;
@@ -127,7 +130,8 @@ public final class TargetTimeline {
                 own == control.latestTimeline().value() ? histories.forkOf(considered, own) : null;
         passed = fork != null && hasPassed(control, fork) ? considered : 0;
         if (passed != 0) {
-            // PostgreSQL would refuse to start, and nobody could read what only this member has.
+            // The data is past the fork point. With the later timeline as its target, PostgreSQL would refuse to start,
+            // and the data that only this member has could not be read.
             return recovery.with(SETTING, Integer.toString(own));
         }
         String target = choose(own);
@@ -142,8 +146,9 @@ public final class TargetTimeline {
         return recovery.with(SETTING, target);
     }
 
-    /// Received WAL is never ignored, because the DCS may be older than the data. But it must
-    /// continue the data: a rewind can leave a segment of the timeline that it has abandoned.
+    /// Returns the timeline of the local data, including WAL that is received but not replayed. That WAL is never
+    /// ignored, because the DCS may be older than the data. But it must continue the data: a rewind can leave a segment
+    /// of the abandoned timeline behind.
     private int ownTimeline(ControlData control) throws IOException {
         int replayed = control.latestTimeline().value();
         int received = histories.newestWithWal();
@@ -158,12 +163,12 @@ public final class TargetTimeline {
         return !control.checkpoint().isBefore(fork) || (replayed != null && replayed.isAfter(fork));
     }
 
-    /// Prepares a standby for its promotion if it has the history file of a lost primary, but not
-    /// all WAL before that timeline. PostgreSQL would name that timeline as the parent of the new
-    /// one, with a fork point that this server never reached, and `pg_rewind` would believe it.
+    /// Pins a standby to its own timeline before its promotion, if it has the history file of a former primary, but not
+    /// all WAL up to the start of that timeline. PostgreSQL would otherwise name that timeline as the parent of the new
+    /// one, with a fork point that this server never reached, and `pg_rewind` would rely on it.
     ///
     /// @param skipped the timelines after the standby's own
-    /// @return whether it must be restarted first
+    /// @return whether the standby must be restarted first
     public boolean pinForPromotion(List<Timeline> skipped)
             throws SQLException, InterruptedException {
         int own = skipped.isEmpty() ? 0 : skipped.getFirst().value() - 1;
@@ -220,8 +225,8 @@ public final class TargetTimeline {
         return target == newest ? LATEST : Integer.toString(target);
     }
 
-    /// Checks the target of a probed standby. If it needs a restart, the result does not show the
-    /// configured upstream, so that the policy orders it again.
+    /// Checks the target timeline of a probed standby. If the standby needs a restart, the returned state has no
+    /// upstream, so that the policy orders it to follow the leader again.
     public LocalPostgres checked(LocalPostgres seen) {
         boolean inRecovery =
                 seen instanceof LocalPostgres.Standby
@@ -265,7 +270,7 @@ public final class TargetTimeline {
     private boolean isOutdated(int own) {
         int pinned = pinned(files);
         if (pinned == 0) {
-            // PostgreSQL may have chosen such a timeline already, and then never leaves it.
+            // PostgreSQL may already have chosen a timeline that is not the cluster's, and then never leaves it.
             return knowsAbandoned(own)
                     || isBlocked(own)
                     || (stalledAfter.hasPassed()

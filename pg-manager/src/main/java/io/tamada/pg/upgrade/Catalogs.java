@@ -29,12 +29,12 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
-/// The file `tamada.upgrade` in the new data directory: everything that `pg_upgrade` has made,
-/// except the table files, which are only named.
+/// The file `tamada.upgrade` in the new data directory. It contains everything that `pg_upgrade` has created; for the
+/// table files it contains only their names.
 ///
-/// It is written while the new server is stopped. A standby that has replayed the old server's
-/// shutdown checkpoint has the same table files. With this file it gets what PostgreSQL's manual
-/// has `rsync --hard-links` copy, but later, while the primary runs.
+/// It is written while the new server is stopped. A standby that has replayed the old server's shutdown checkpoint has
+/// the same table files. From this file, it gets what `rsync --hard-links` copies in the procedure of PostgreSQL's
+/// manual, but it can do so later, while the primary runs.
 final class Catalogs {
 
     static final String FILE = SideFile.UPGRADE_CATALOGS.fileName();
@@ -47,13 +47,13 @@ final class Catalogs {
     private static final int TABLESPACE = 4;
     private static final int BUFFER = 1 << 16;
 
-    /// More than a checkpoint record and the rest of its page need.
+    /// How much WAL is stored after the REDO location. This is more than a checkpoint record and the rest of its page.
     private static final int WAL_TAIL = 1 << 17;
 
     /// The file of a relation: its number, its fork and its segment.
     private static final Pattern RELATION = Pattern.compile("(\\d+)(_[a-z]+)?(\\.\\d+)?");
 
-    /// A standby has its own.
+    /// The directories whose content is left out, because a standby has its own.
     private static final Set<String> EMPTIED =
             Set.of("pg_replslot", "pg_stat", "pg_stat_tmp", "pgsql_tmp", "archive_status");
 
@@ -82,7 +82,7 @@ final class Catalogs {
         return own.getFirst().resolve(relative.subpath(3, relative.getNameCount()));
     }
 
-    // ---- on the leader
+    // Writing the file on the leader.
 
     /// Writes the file.
     ///
@@ -209,7 +209,7 @@ final class Catalogs {
         }
     }
 
-    // ---- on a standby
+    // Unpacking the file on a standby.
 
     /// Fills the new directory from the file in it. The old data is not changed.
     ///

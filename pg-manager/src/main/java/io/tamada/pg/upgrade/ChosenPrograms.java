@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers in `DATA_DIR.programs` which programs the data needs after an upgrade or a rollback,
-/// because the user's configuration still names the others.
+/// Records in `DATA_DIR.programs` which PostgreSQL binaries the data needs after an upgrade or a rollback, because the
+/// user's `bin_dir` still names those of the other version.
 public final class ChosenPrograms {
 
     private static final System.Logger LOG = System.getLogger(ChosenPrograms.class.getName());
@@ -24,8 +24,8 @@ public final class ChosenPrograms {
         return SideFile.PROGRAMS.of(data.path());
     }
 
-    /// @param newest the version that the upgrade led to
-    /// @param cluster the cluster that needs them
+    /// @param newest the target version of the upgrade
+    /// @param cluster the system identifier of the cluster that needs these binaries
     static void write(Volume data, Programs programs, int newest, @Nullable SystemId cluster)
             throws IOException {
         boolean _ =
@@ -41,8 +41,8 @@ public final class ChosenPrograms {
                         DurableFiles.OWNER_ONLY);
     }
 
-    /// Returns the system identifier of the cluster that needs them: null without a choice, and
-    /// empty for one of release 0.2.0.
+    /// Returns the system identifier of the cluster that needs the recorded binaries. It is null if none are recorded,
+    /// and empty if release 0.2.0 has recorded them.
     static @Nullable String cluster(Volume data) throws IOException {
         return Files.exists(file(data))
                 ? InputReader.stored(file(data)).lines().skip(1).findFirst().orElse("")

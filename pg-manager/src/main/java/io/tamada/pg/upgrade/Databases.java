@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What a check needs from all databases. It is read with one login to each, which takes longer
-/// than the queries.
+/// What the upgrade check needs to know about all databases. It is read with a single login to each, because the logins
+/// take longer than the queries.
 ///
-/// @param catalogBytes the size of their system catalogs
-/// @param extensions the databases that have each extension
+/// @param catalogBytes the total size of the system catalogs
+/// @param extensions for each extension, the databases that have it
 record Databases(long catalogBytes, Map<String, List<String>> extensions) {
 
     private static final String CATALOG_BYTES =

@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// The upgraded data that a rollback keeps beside each directory.
+/// The upgraded data that is kept after a rollback, beside each of the data's directories.
 record KeptData(WorkFile work, DataStore store) {
     private static final System.Logger LOG = System.getLogger(KeptData.class.getName());
     private static final String CANCELLED = "the rollback is cancelled";
 
-    /// An upgrade that was resumed can be rolled back again.
+    /// The copies are numbered, because an upgrade that was resumed can be rolled back again.
     private static String name(String id, int number) {
         return number == 1 ? id : id + "-" + number;
     }
@@ -72,7 +72,7 @@ record KeptData(WorkFile work, DataStore store) {
         LOG.log(System.Logger.Level.WARNING, "The upgraded data is kept in {0}", data.kept(id));
     }
 
-    /// Moves it back into the work directories, ready for the swap.
+    /// Moves the kept data back into the work directories, ready for the swap.
     void bringBack() throws IOException {
         for (Volume volume : work.volumes()) {
             Trees.create(volume.work(), volume.path());

@@ -74,7 +74,7 @@ public final class LocalUpgrade {
     private final Path root;
     private final Map<Installation, Integer> versions = new ConcurrentHashMap<>();
 
-    /// The upgrade's own rules decide what happens in a pause.
+    /// A pause does not block these actions, because the upgrade has its own rules for a pause.
     private final Actions actions = new Actions(() -> false);
 
     private volatile @Nullable String checking;
@@ -98,8 +98,8 @@ public final class LocalUpgrade {
         return actions.reportTo(journal);
     }
 
-    /// The settings change with the programs, and a component remembers much about its data. So
-    /// each step makes its own.
+    /// Each step creates its own settings and components, because the settings change with the binaries, and the
+    /// components cache facts about the data.
     private ServerSettings settings() {
         return ServerSettings.of(scope, name, postgresql.get(), ConfigDocument.EMPTY);
     }
@@ -152,7 +152,7 @@ public final class LocalUpgrade {
                                 .toAbsolutePath());
     }
 
-    // ---- observing
+    // Reading the state of the upgrade.
 
     /// Returns the recorded stage. Without an upgrade this costs two system calls.
     public Stage stage() throws IOException {
@@ -160,9 +160,9 @@ public final class LocalUpgrade {
         return work == null ? Stage.NONE : work.stage();
     }
 
-    /// Reads the record and the control file.
+    /// Reads this member's work file and the control file.
     ///
-    /// @param inDcs whether the DCS has a record, which needs the version of the data or programs
+    /// @param inDcs whether the DCS has an upgrade record; the version of the data or of the binaries is needed then
     public LocalState state(boolean inDcs) throws IOException, InterruptedException {
         WorkFile recorded = recorded();
         LocalState.Work work = recorded == null ? null : recorded.summary();
@@ -179,7 +179,7 @@ public final class LocalUpgrade {
                 null);
     }
 
-    /// A member without data asks in every HA cycle.
+    /// The version is cached, because a member without data asks for it in every HA cycle.
     private int version(Installation programs) throws InterruptedException {
         if (versions.getOrDefault(programs, 0) == 0) {
             versions.put(programs, programs.version());
@@ -207,7 +207,8 @@ public final class LocalUpgrade {
                 copy(places, record.newId(), work.to()));
     }
 
-    /// Data counts only with programs that can start it.
+    /// Describes the data with this system identifier. Returns null if there is none, or if the binaries to start it
+    /// are missing.
     private static DataOffer.@Nullable Copy copy(
             List<Path> places, @Nullable SystemId id, Programs needed)
             throws IOException, InterruptedException {
@@ -245,8 +246,8 @@ public final class LocalUpgrade {
         }
     }
 
-    /// Returns this member's free space, and what a clone of it needs if a held standby cannot keep
-    /// its table files; nothing if that is unknown.
+    /// Returns this member's free space. If a held standby cannot keep its table files, it also returns the size of a
+    /// clone of this member. The map is empty if the space is unknown.
     public Map<String, Object> space() {
         try {
             return Files.isDirectory(root) ? CloneSpace.of(root) : Map.of();
@@ -265,7 +266,7 @@ public final class LocalUpgrade {
         UpgradeCheck.removeScratch(actions, Volume.at(root));
     }
 
-    // ---- before the new primary starts
+    // The steps before the new primary starts.
 
     /// Creates the empty new cluster and lets the archiver catch up, while the old primary runs.
     public void prepare(Plan plan) throws IOException, SQLException, InterruptedException {
@@ -291,7 +292,7 @@ public final class LocalUpgrade {
         }
     }
 
-    /// Records where the stopped server has ended.
+    /// Records the last checkpoint of the stopped server.
     public void park(Plan plan) throws IOException, InterruptedException {
         WorkFile work = workFor(plan);
         int waiting =
@@ -332,7 +333,8 @@ public final class LocalUpgrade {
                 : null;
     }
 
-    /// Table files that a server has changed since do not match those of the other members.
+    /// Fails if a server has run on the old data since its last checkpoint was recorded. The table files would then not
+    /// match those of the other members.
     private void requireParked(WorkFile work, ControlData.State clean)
             throws IOException, InterruptedException {
         Checkpoint now = lastCheckpoint(work, clean);
@@ -398,8 +400,8 @@ public final class LocalUpgrade {
                 : null;
     }
 
-    /// Prepares the archive and the logical consumers for the first start of another version's
-    /// primary. If that already runs, the step is being repeated.
+    /// Prepares the archive and the logical slots for the first start of a primary of the other version. If that
+    /// primary already runs, the step is being repeated, and the slots are kept.
     public void announce(UpgradeRecord record) throws IOException, InterruptedException {
         ServerSettings now = settings();
         DataDirectory data = new DataDirectory(root);
@@ -409,8 +411,8 @@ public final class LocalUpgrade {
         runHook(record);
     }
 
-    /// Runs `postgresql.post_upgrade`, if it is set. Its failure stops an upgrade, but does not
-    /// keep the only data that is left from serving clients.
+    /// Runs `postgresql.post_upgrade`, if it is set. Its failure stops an upgrade. In other phases, such as a rollback,
+    /// it is only logged, because the only remaining data must serve clients.
     private void runHook(UpgradeRecord record) throws IOException, InterruptedException {
         String hook = hook();
         if (hook == null) {
@@ -445,7 +447,7 @@ public final class LocalUpgrade {
         LOG.log(System.Logger.Level.WARNING, result.problem("post_upgrade"));
     }
 
-    // ---- on a standby
+    // The steps on a standby.
 
     /// Builds the new data from this standby's table files and the primary's system catalogs.
     ///
@@ -519,7 +521,7 @@ public final class LocalUpgrade {
     /// usual.
     public void setAside(SystemId newId) throws IOException, InterruptedException {
         WorkFile work = work();
-        // What is set aside is deleted later, so it must be known to be the cluster's.
+        // The data that is set aside is deleted later, so it must be known to belong to this cluster.
         Optional<Finding> unknown =
                 new DataDirectory(root).systemId() == null
                         ? store().replacementObstacle()
@@ -533,7 +535,7 @@ public final class LocalUpgrade {
         work.enter(Stage.SWAPPING);
     }
 
-    // ---- afterwards
+    // The steps after the new primary has started.
 
     /// Hands the new data over to the failover policy.
     public void join() throws IOException {
@@ -585,7 +587,7 @@ public final class LocalUpgrade {
         }
     }
 
-    /// Lets the data directory belong to another cluster, such as a restored backup.
+    /// Forgets the upgrade, so that the data directory can belong to another cluster, such as a restored backup.
     public void forget() throws IOException {
         WorkFile work = recorded();
         ChosenPrograms.delete(Volume.at(root));

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// Creates the empty cluster that `pg_upgrade` fills, with the properties of the running one.
 final class NewCluster {
 
-    /// `pg_upgrade` needs these, or records them in the control file, where standbys compare them
-    /// with their own.
+    /// The settings that are copied from the old server. `pg_upgrade` needs them, or records them in the control file,
+    /// where standbys compare them with their own.
     private static final List<String> SHARED =
             List.of(
                     "max_connections",
@@ -64,7 +64,7 @@ final class NewCluster {
                         List.of(
                                 "--pgdata=" + data,
                                 "--username=" + user,
-                                // Its only socket is in a private directory.
+                                // Trust is safe here, because the server's only socket is in a private directory.
                                 "--auth-local=trust",
                                 "--auth-host=reject",
                                 "--locale=C",
@@ -131,7 +131,7 @@ final class NewCluster {
                 value = configured.get(name);
             }
             if (value == null && name.equals("max_active_replication_origins")) {
-                // Before version 18 the slots' limit also limits the origins.
+                // Before version 18, max_replication_slots also limits the replication origins.
                 value = values.get("max_replication_slots");
             }
             Command probe =

@@ -32,7 +32,8 @@ record OldData(WorkFile work, DataStore store) {
         store.free(wal(), tables, "it cannot start again");
     }
 
-    /// The archive may belong to the new version by now, so only an operator can deliver these.
+    /// Moves unarchived WAL aside. The archive may belong to the new version by now, so only an operator can archive
+    /// these files.
     private void saveUnarchived() throws IOException {
         List<Path> files = work.archives() ? List.of() : ArchiveBacklog.files(wal());
         Path saved =
@@ -63,7 +64,8 @@ record OldData(WorkFile work, DataStore store) {
         store.delete(Action.DELETE_OLD_VERSION, why, paths);
     }
 
-    /// Ends the upgrade on this member without deleting anything. The record goes last.
+    /// Ends the upgrade on this member, and renames the work directories instead of deleting them. The one with the
+    /// work file is renamed last.
     void retire() throws IOException {
         String why =
                 "the upgrade ends, but the old version may have commits that no other data has";

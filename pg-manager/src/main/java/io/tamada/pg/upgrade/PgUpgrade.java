@@ -29,9 +29,8 @@ final class PgUpgrade {
     private static final int JOBS_MAX = 8;
     private static final int LINES_MAX = 12;
 
-    /// `pg_upgrade` does not stop the background workers of extensions. It reads the next
-    /// transaction ID before it starts the old server, so what they write would corrupt the new
-    /// data.
+    /// Disables background workers, because `pg_upgrade` does not stop those of extensions. It reads the next
+    /// transaction ID before it starts the old server, so what they write would corrupt the new data.
     private static final String NO_WORKERS = "-c max_worker_processes=0";
 
     private final ServerSettings settings;
@@ -60,9 +59,9 @@ final class PgUpgrade {
         this.user = user;
     }
 
-    /// Checks the running server.
+    /// Runs `pg_upgrade --check` against the running server.
     ///
-    /// @return what does not prevent the upgrade
+    /// @return the warnings, which do not prevent the upgrade
     List<UpgradeWarning> check() throws IOException, InterruptedException {
         ServerAddress address = logins.localAddress(true);
         // The new server gets the next port, because both numbers must differ.
@@ -123,7 +122,7 @@ final class PgUpgrade {
         return programs.command(
                         "pg_upgrade",
                         "--link",
-                        // Otherwise it deletes the lists to which its warnings refer.
+                        // Without this option, pg_upgrade deletes the lists to which its warnings refer.
                         "--retain",
                         "--username=" + user,
                         "--socketdir=" + sockets,
@@ -150,7 +149,7 @@ final class PgUpgrade {
                 UpgradeWarning.parse(result.out() + result.err(), next.resolveSibling("."));
         warnings.forEach(warning ->
                 LOG.log(System.Logger.Level.WARNING, "pg_upgrade: {0}", warning.whole()));
-        // It has a dump of the roles, with their passwords.
+        // The output directory contains a dump of the roles, with their passwords.
         FileTrees.delete(next.resolve(OUTPUT));
         return warnings;
     }

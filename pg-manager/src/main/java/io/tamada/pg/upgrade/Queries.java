@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// Reads lists from a server.
+/// Queries that return lists from one database or from all.
 final class Queries {
 
-    /// For a statement that reads the size of every file.
+    /// This timeout is long enough for a statement that reads the size of every file.
     static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private Queries() {}

@@ -46,7 +46,7 @@ record Statistics(ServerSettings settings, Logins logins) {
                                         + name
                                         + " UPDATE in "
                                         + String.join(", ", databases)));
-        // That would read other servers.
+        // Foreign tables are left to the operator, because analyzing them reads from other servers.
         Queries.inEachDatabase(local, "SELECT 1 WHERE EXISTS (" + UNANALYZED + "relkind = 'f')")
                 .forEach((_, databases) ->
                         advice.add(

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Checks that the directories can be exchanged, and that every volume has room for the whole plan.
+/// Checks that the old and new directories can be swapped, and that every volume has room for the whole upgrade.
 ///
 /// @param from the major version of the data
 /// @param to the new major version
@@ -28,7 +28,7 @@ record StorageCheck(DataDirectory cluster, int from, int to, List<Finding> findi
     private static final long MEGABYTE = 1 << 20;
     private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
 
-    /// The space of a member.
+    /// The size of a member's data, and its free disk space.
     ///
     /// @param freeWalBytes what is left on the WAL's volume once the WAL has its full size
     record Space(long dataBytes, long freeBytes, long freeWalBytes) {}
@@ -94,7 +94,8 @@ record StorageCheck(DataDirectory cluster, int from, int to, List<Finding> findi
         }
     }
 
-    /// A hard link fails where a rename would, even across two mounts of one file system.
+    /// Whether files can be moved from the directory to its parent. It is tested with a hard link, which fails where a
+    /// rename would, even across two mounts of one file system.
     private static boolean canMoveOutOf(Volume volume) throws IOException {
         Path inside = SideFile.UPGRADE_PROBE_INSIDE.of(volume.path());
         Path beside = SideFile.UPGRADE_PROBE.of(volume.path());
@@ -110,7 +111,8 @@ record StorageCheck(DataDirectory cluster, int from, int to, List<Finding> findi
         }
     }
 
-    /// A mount moves with the old data, and covers the new data after a reboot.
+    /// Refuses mount points below the directory. A mount would move with the old data, and cover the new data after a
+    /// reboot.
     private void requireNoMountBelow(Path directory) throws IOException {
         Path real = directory.toRealPath();
         Path mounts = Path.of("/proc/self/mountinfo");

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Exchanges the old and the new data, and back. Every method completes what an interrupted call
+/// Swaps the old and the new data, and swaps them back for a rollback. Every method completes what an interrupted call
 /// has begun.
 final class Swap {
 
@@ -79,10 +79,10 @@ final class Swap {
         }
     }
 
-    /// Moves a version out of a tablespace location, which `pg_basebackup` needs empty. On a mount
-    /// point it stays.
+    /// Moves one version's subdirectory out of a tablespace location, because `pg_basebackup` needs the location empty.
+    /// That is impossible if the location is a mount point.
     ///
-    /// @return false if it stays
+    /// @return false if the subdirectory could not be moved
     static boolean vacate(DataStore store, Path location, int version, Path aside)
             throws IOException {
         List<Path> own = Trees.ofVersion(location, version);
@@ -99,7 +99,8 @@ final class Swap {
         }
     }
 
-    /// Makes the next server a new one to the agent and the lease guard.
+    /// Records the binaries to use, and forgets the previous server, so that the agent and the lease guard treat the
+    /// next one as new.
     private void use(UpgradeRecord.Programs programs, @Nullable SystemId cluster)
             throws IOException {
         ChosenPrograms.write(data, programs, work.to().version(), cluster);

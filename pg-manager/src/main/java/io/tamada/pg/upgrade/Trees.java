@@ -38,7 +38,7 @@ final class Trees {
         return directory;
     }
 
-    /// Moves entries into a directory, which is created like another if there are any.
+    /// Moves entries into a directory. If there are any, a missing directory is created with the permissions of `like`.
     static void moveInto(DataStore store, List<Path> entries, Path directory, Path like, String why)
             throws IOException {
         if (!entries.isEmpty()) {

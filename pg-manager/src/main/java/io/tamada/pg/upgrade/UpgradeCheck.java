@@ -46,8 +46,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Finds everything on this member that would make an upgrade fail, or that it would not carry
-/// over. One obstacle does not hide the next.
+/// Finds everything on this member that would make an upgrade fail, or that the upgrade would not carry over. The check
+/// continues after an obstacle, so that all are reported at once.
 final class UpgradeCheck {
 
     private static final int OLDEST_SOURCE = 13;
@@ -321,7 +321,8 @@ final class UpgradeCheck {
         }
     }
 
-    /// Nothing would deliver these files once the system identifier has changed.
+    /// Checks that no WAL is waiting in the agent's spool. Nothing would archive it once the system identifier has
+    /// changed.
     private void checkSpool() throws IOException, InterruptedException {
         int waiting =
                 Archive.missedInSpool(
@@ -372,7 +373,7 @@ final class UpgradeCheck {
         }
     }
 
-    // ---- with a temporary cluster
+    // The checks that need a temporary cluster.
 
     private static Path scratch(Volume data) {
         return SideFile.UPGRADE_CHECK.of(data.path());
@@ -486,7 +487,7 @@ final class UpgradeCheck {
         }
     }
 
-    /// Runs a server that shares nothing with the real one: no address, no archive and no log.
+    /// Runs a step while a temporary server is up. That server shares no address, archive or log with the real one.
     private void whileRunning(Path data, Path sockets, List<String> options, Part part)
             throws IOException, SQLException, InterruptedException {
         Path log = data.resolveSibling("server.log");

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// What `pg_upgrade` warns of although it succeeds.
+/// A warning from a successful run of `pg_upgrade`.
 ///
 /// @param report the name of the file to which the text refers; empty for none
 /// @param objects the lines of that file
@@ -25,7 +25,7 @@ record UpgradeWarning(String text, String report, List<String> objects) {
 
     private static final String UNICODE_REPORT = "unicode_dependent_rels.txt";
 
-    /// The text is stored in the DCS.
+    /// The list of objects is limited, because the text is stored in the DCS.
     private static final int LIST_CHARS_MAX = 800;
 
     /// Finds the warnings and notices in the output, and reads the files that they name.
@@ -84,7 +84,7 @@ record UpgradeWarning(String text, String report, List<String> objects) {
         return text + (objects.isEmpty() ? "" : "\n" + String.join("\n", objects));
     }
 
-    /// Returns it for the operator, who never sees the file.
+    /// Returns the warning as a finding. It lists the objects, because the operator never sees the file.
     Finding finding() {
         String list = String.join(" ", objects).replaceAll("\\(oid=\\d+\\) ", "");
         if (list.length() > LIST_CHARS_MAX) {

@@ -24,8 +24,8 @@ import java.util.Properties;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The durable record of the local steps, `DATA_DIR.upgrade/state`. A stage is recorded before its
-/// first change.
+/// The durable record of this member's upgrade steps, in `DATA_DIR.upgrade/state`. Each stage is recorded before it
+/// changes anything.
 final class WorkFile {
 
     private static final String LINK = "link.";
@@ -59,7 +59,7 @@ final class WorkFile {
         return of(data, plan, oldBinDir, new DataDirectory(data.path()).links());
     }
 
-    /// The same for data with these links.
+    /// Describes data that has the given WAL and tablespace links. Nothing is written until [#enter].
     static WorkFile of(Volume data, Plan plan, String oldBinDir, Map<String, Path> links) {
         Properties values = new Properties();
         values.setProperty("id", plan.id());
@@ -73,7 +73,7 @@ final class WorkFile {
         return new WorkFile(data, values);
     }
 
-    /// Returns when the stage and all values are durable.
+    /// Records the stage, and returns when it and all values are on disk.
     void enter(Stage stage) throws IOException {
         values.setProperty("stage", stage.name());
         StringWriter text = new StringWriter();
@@ -218,8 +218,8 @@ final class WorkFile {
         set("kept_as", name);
     }
 
-    /// Whether the old primary must archive all WAL before it is parked. What `pg_upgrade` adds
-    /// afterwards is part of no backup.
+    /// Whether the old primary archives its WAL, and so must have archived all of it when it has stopped. The WAL that
+    /// `pg_upgrade` adds afterwards is not part of any backup.
     boolean archives() {
         return Boolean.parseBoolean(text("archives"));
     }

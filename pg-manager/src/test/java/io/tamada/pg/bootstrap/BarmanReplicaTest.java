@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A replica out of a backup that Barman made.
+/// Creates a replica from a Barman backup.
 @Tag("integration")
 @Tag("full")
 class BarmanReplicaTest extends ServerFixture {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Clusters that are born from something else than `initdb`: a backup, here that of a real server.
+/// Bootstraps clusters with a custom method that restores a real server's backup, instead of `initdb`.
 @Tag("integration")
 class CustomBootstrapTest {
 

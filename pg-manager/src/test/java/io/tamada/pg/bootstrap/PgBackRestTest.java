@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A replica out of a backup that pgBackRest made, by the settings that its users have.
+/// Creates a replica from a pgBackRest backup, with the usual settings.
 @Tag("integration")
 class PgBackRestTest {
 

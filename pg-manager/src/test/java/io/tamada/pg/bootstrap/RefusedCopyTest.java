@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Data is to be copied anew from a server that doesn't allow it.
+/// Reinitializes a member from a source that refuses the base backup.
 @Tag("integration")
 class RefusedCopyTest {
 

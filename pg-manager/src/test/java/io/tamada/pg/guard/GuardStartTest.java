@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A lease guard that can't go on duty at once, with stand-ins for its program.
+/// A lease guard that cannot start at once. Stand-ins replace its program.
 class GuardStartTest {
 
     private static final Duration TTL = Duration.ofSeconds(30);

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// An agent as far as the lease guard knows one: a process of its own, that can be killed and
-/// frozen. It does what it is told on its standard input, and answers each line.
+/// A minimal agent for the lease guard tests. It is a separate process, so it can be killed and frozen. It reads
+/// commands from its standard input, and answers each line.
 public final class GuardedAgent implements AutoCloseable {
 
     private final Process process;

@@ -18,7 +18,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
-/// Leases of a store that grants everything.
+/// Creates leases from a DCS that grants every request.
 public final class Leases {
 
     private static final Duration TTL = Duration.ofMinutes(10);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What a watchdog's device is told, by the driver that writes it down.
+/// The commands that a watchdog device receives, as recorded by the testing driver.
 class MachineWatchdogTest {
 
     private static final Duration TTL = Duration.ofSeconds(30);

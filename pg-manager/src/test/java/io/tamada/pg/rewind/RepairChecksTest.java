@@ -29,8 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A former primary is rewound or cloned, and something would make that fail halfway, or take what
-/// belongs to its host.
+/// The checks that keep a rewind or a clone of a former primary from failing halfway, or from replacing the host's own
+/// files.
 @Tag("integration")
 class RepairChecksTest extends ServerFixture {
 

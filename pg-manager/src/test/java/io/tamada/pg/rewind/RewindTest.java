@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A primary was cut off for so long that its log of before the fork is in the archive alone.
+/// Rewinds a primary that was isolated for so long that its WAL before the fork is only in the archive.
 @Tag("integration")
 class RewindTest extends ServerFixture {
 

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What the work of clients does to the agent's own.
+/// The agent's operations on a server whose clients keep it busy or change its settings.
 @Tag("integration")
 @Tag("full")
 class BusyServerTest extends ServerFixture {

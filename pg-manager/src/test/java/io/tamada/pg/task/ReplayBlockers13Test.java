@@ -4,7 +4,7 @@ import io.tamada.pg.UnpackedServer;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
-/// The same on the oldest version that shows these waits.
+/// Runs the tests of [ReplayBlockersTest] on the oldest version that shows these waits.
 @Tag("full")
 @Tag("versions")
 class ReplayBlockers13Test extends ReplayBlockersTest {

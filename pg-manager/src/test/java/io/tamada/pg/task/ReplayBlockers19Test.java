@@ -4,7 +4,7 @@ import io.tamada.pg.UnpackedServer;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
-/// The same on the newest supported version.
+/// Runs the tests of [ReplayBlockersTest] on the newest supported version.
 @Tag("full")
 @Tag("versions")
 class ReplayBlockers19Test extends ReplayBlockersTest {

@@ -147,12 +147,12 @@ public final class GuardFile {
                         last.sequence() + 1, last.generation(), armed, askAtNanos, killAtNanos));
     }
 
-    /// Has the guard stop the server by this time.
+    /// Arms the guard, so that it has stopped the server by the given time.
     public void fenceBefore(long nanos) throws IOException {
         write(true, nanos - LeaseMargins.GUARD.toNanos(), nanos - LeaseMargins.KILL.toNanos());
     }
 
-    /// Names a watchdog device, on a line after the records.
+    /// Records the path of the watchdog device, on a line after the two records.
     synchronized void device(String name) throws IOException {
         file.seek(2L * WIDTH);
         file.write((name + "\n").getBytes(StandardCharsets.UTF_8));

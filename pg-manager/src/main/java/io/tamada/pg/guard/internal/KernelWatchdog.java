@@ -60,7 +60,7 @@ final class KernelWatchdog implements WatchdogDevice {
         file.write("1");
     }
 
-    /// Linux stops any other device whenever it is closed.
+    /// Without the magic close feature, Linux stops the timer whenever the device is closed.
     @Override
     public boolean outlivesAgent() {
         return (options & MAGIC_CLOSE) != 0;

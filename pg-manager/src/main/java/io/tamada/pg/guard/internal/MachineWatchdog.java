@@ -35,7 +35,8 @@ public final class MachineWatchdog implements Watchdog {
     private WatchdogSettings settings;
     private WatchdogSettings inUse;
 
-    /// [WatchdogSettings] cannot tell the default margin from the same number in a user's file.
+    /// Whether the user has set `safety_margin`. [WatchdogSettings] cannot distinguish the default from the same number
+    /// in the configuration.
     private boolean marginIsWritten;
 
     private volatile @Nullable WatchdogDevice device;
@@ -77,14 +78,14 @@ public final class MachineWatchdog implements Watchdog {
         problem = "";
     }
 
-    /// The same with the `watchdog` section, whose `safety_margin` is kept even if it equals the
-    /// default.
+    /// Replaces the settings with those of the `watchdog` section. An explicit `safety_margin` is enforced even if it
+    /// equals the default.
     public synchronized void configure(ConfigDocument section) {
         reload(WatchdogSettings.of(section));
         marginIsWritten = section.at("safety_margin") != null;
     }
 
-    /// Without a device there is nothing to keep a margin for.
+    /// The margin is zero unless the user has set one and a device is usable.
     @Override
     public synchronized Duration safetyMargin(Duration lease) {
         return keepsMargin(settings) && settings.mode() != Mode.OFF && isUsable()
@@ -104,8 +105,8 @@ public final class MachineWatchdog implements Watchdog {
                 : WatchdogTimetable.byDefault(lease);
     }
 
-    /// Returns why a member that can lead now could not with these settings and this `ttl`; null if
-    /// no reason is known. Only a leader tries the device, because opening it starts its timer.
+    /// Returns why this member, which can be the leader now, could not with these settings and this `ttl`; null if no
+    /// reason is known. Only a leader tests the device, because opening it starts its timer.
     public synchronized @Nullable String obstacle(WatchdogSettings changed, Duration changedTtl) {
         if (changed.mode() != Mode.REQUIRED || !isHealthy()) {
             return null;
@@ -154,7 +155,7 @@ public final class MachineWatchdog implements Watchdog {
             inUse = settings;
             device = opened;
             record.opened(settings.device());
-            // Without a lease, it is armed for a promotion that will acquire one.
+            // If there is no lease yet, the device is armed for a promotion that will acquire one.
             counting =
                     shortest(
                             opened,
@@ -239,8 +240,7 @@ public final class MachineWatchdog implements Watchdog {
     public synchronized void keepAlive(long expiry) {
         expiryNanos = expiry;
         if (!wanted && record.inheritedUntilNanos() != null) {
-            // In failsafe mode, the engine continues an earlier agent's lead without activating
-            // this.
+            // In failsafe mode, the engine continues an earlier agent's leadership without calling activate().
             wanted = true;
             ttl = Duration.ofSeconds(Math.max(HaTimings.TTL_MIN, Math.ceilDiv(left(), SECOND)));
         }
@@ -297,8 +297,9 @@ public final class MachineWatchdog implements Watchdog {
             if (restarted) {
                 counting = armed.timeout();
             }
-            // A device that cannot count so little uses some of the margin, rather than fire before
-            // the guard's turn. One that does not fit the lease at all is still better than none.
+            // A device that has no timeout this short may use some of the safety margin, so that it does not fire
+            // before the lease guard can stop the server. A device whose timeout exceeds the whole lease is still
+            // better than none.
             long spare =
                     firesAtNanos - now < left - LeaseMargins.KILL.toNanos()
                             ? safetyMargin(ttl).toNanos()
@@ -332,7 +333,8 @@ public final class MachineWatchdog implements Watchdog {
         return record.inheritedUntilNanos();
     }
 
-    /// No primary starts in the last second of a lease, and a renewal arms the device again.
+    /// Disarms the device in the last second of the lease. That is safe, because no primary starts then, and a renewal
+    /// arms the device again.
     @Override
     public synchronized void serverStopped() {
         if (left() < SECOND) {

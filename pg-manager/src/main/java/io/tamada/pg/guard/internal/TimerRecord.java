@@ -8,10 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Says which watchdog device is armed and when it fires, because its timer outlives the agent. The
-/// lease guard or the next agent stops the server before then, and disarms the device.
+/// Records in a file which watchdog device is armed and when it fires, because its timer outlives the agent. The lease
+/// guard or the next agent stops the server before then, and disarms the device.
 ///
-/// Not thread-safe.
+/// This class is not thread-safe.
 final class TimerRecord {
 
     private static final System.Logger LOG = System.getLogger(TimerRecord.class.getName());
@@ -25,12 +25,12 @@ final class TimerRecord {
         this.path = path;
     }
 
-    /// Returns a record that nobody else reads.
+    /// Returns a record without a file, which no other process can read.
     static TimerRecord unshared() {
         return new TimerRecord(null);
     }
 
-    /// Takes over what an earlier agent has left.
+    /// Opens the record of a data directory, and takes over a timer that an earlier agent has left running.
     static TimerRecord of(Path dataDirectory, long nowNanos) {
         Path path = RuntimeFiles.watchdog(dataDirectory);
         TimerRecord record = new TimerRecord(path);
@@ -40,7 +40,7 @@ final class TimerRecord {
                 record.file = left;
                 record.inherited = left.last().armed() ? Path.of(left.device()) : null;
                 if (left.last().askAtNanos() + LeaseMargins.GUARD.toNanos() - nowNanos < 0) {
-                    // The host was not reset, so this is no reason to stop a server any more.
+                    // The deadline has passed without a reset of the host, so it must no longer stop a server.
                     record.disarmed();
                 }
             }
@@ -50,7 +50,8 @@ final class TimerRecord {
         return record;
     }
 
-    /// Returns until when the timer of an earlier agent lets the server run; null without one.
+    /// Returns the time until which the server may run under the timer of an earlier agent; null if there is no such
+    /// timer.
     @Nullable Long inheritedUntilNanos() {
         GuardFile known = file;
         return inherited != null && known != null && known.last().armed()

@@ -10,7 +10,7 @@ interface WatchdogDevice {
     /// @throws IOException if the device cannot be used
     static WatchdogDevice open(WatchdogSettings.Driver driver, Path device) throws IOException {
         if (Files.notExists(device)) {
-            // Linking the native calls would delay the first promotion.
+            // Fail early, because linking the native calls would delay the first promotion.
             throw new IOException("No such file or directory");
         }
         DeviceFile file = DeviceFile.open(device);
@@ -39,7 +39,7 @@ interface WatchdogDevice {
                 setTimeout(seconds);
                 return true;
             } catch (IOException _) {
-                // A device that has failed shows that at the next call.
+                // Try the next value. If the device itself has failed, a later call reports that.
             }
         }
         return false;

@@ -4,14 +4,15 @@ import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.ha.policy.LeaseMargins;
 import java.time.Duration;
 
-/// Fits the timeout of a device, which counts whole seconds, into the rest of the lease.
+/// Computes a watchdog timeout, in whole seconds, that fits into the rest of the lease.
 ///
-/// Keepalives are due whole seconds before [LeaseMargins#DEVICE]. A margin that the user has set is
-/// already taken off the lease. The default margin is not: the device keeps it while the lease is
-/// long, and then gives it up, to fire after the agent and the lease guard have had their turns.
+/// Keepalives are sent a whole number of seconds before [LeaseMargins#DEVICE]. A `safety_margin` that the user has set
+/// is already subtracted from the lease. The default margin is not: it applies while much of the lease is left, and is
+/// dropped near the end, so that the device fires only after the agent and the lease guard have had time to stop the
+/// server.
 ///
 /// @param longest the timeout after a renewal, in seconds
-/// @param margin the margin that is given up, in seconds
+/// @param margin the margin that is dropped near the end of the lease, in seconds
 record WatchdogTimetable(int longest, long margin) {
 
     /// The interval of the keepalives and the lease guard's margin, rounded up.
@@ -20,7 +21,8 @@ record WatchdogTimetable(int longest, long margin) {
     /// The maximum that the kernel interface accepts.
     private static final int TIMEOUT_MAX = 65_534;
 
-    /// So many keepalives aim at the end of the lease, because one may be late.
+    /// How many of the last keepalives set the timer to the end of the lease. There are several, because one may be
+    /// late.
     private static final int LAST = 3;
 
     private static final long SECOND = 1_000_000_000L;
@@ -49,7 +51,8 @@ record WatchdogTimetable(int longest, long margin) {
             long seconds = Math.clamp(left / SECOND, 0, longest);
             return firesIn <= left && seconds * SECOND < firesIn - LEAD ? 0 : (int) seconds;
         }
-        // Linux restarts the timer when the agent dies, so it must fit until the next keepalive.
+        // Linux restarts the timer when the agent dies, so the timeout must fit into the lease at any time until the
+        // next keepalive.
         long fits = (left - untilKeepalive(left)) / SECOND;
         long withMargin = Math.max(fits + 1 - margin, Math.max(margin, LAST));
         return (int) Math.min(longest, Math.min(fits, withMargin));
