@@ -2,8 +2,9 @@ package io.tamada.pg.action;
 
 import java.util.Locale;
 
-/// Everything that the agent drops, kills, deletes or sets back. Fencing alone is not here, because
-/// it must not wait for anything. The architecture page shows this list.
+/// Every destructive action of the agent: whatever drops, kills, deletes or reverts something. Only
+/// fencing is not listed, because it must not wait for anything. The architecture page shows this
+/// list.
 public enum Action {
     // Processes that have lost their parent.
     KILL_ORPHANED_PROGRAMS(
@@ -138,11 +139,12 @@ public enum Action {
             "start PostgreSQL with the last parameters that worked",
             "it has failed twice with the same error on parameters that have never been in effect");
 
-    /// What a pause of the cluster means for an action.
+    /// Whether an action may run while the cluster is paused.
     public enum InPause {
-        /// The agent does it by itself, so a pause forbids it.
+        /// The agent decides on the action by itself, so it is skipped during a pause.
         WITHHELD,
-        /// It is a step of a task, and the policy has decided whether that may run in a pause.
+        /// The action is a step of a task, and the policy has already decided whether that task may
+        /// run during a pause.
         ALLOWED
     }
 
@@ -165,12 +167,12 @@ public enum Action {
         return inPause;
     }
 
-    /// Returns what it does, in the imperative.
+    /// Returns a description of the action, in the imperative.
     public String text() {
         return text;
     }
 
-    /// Returns when it is done, for the manual.
+    /// Returns the situation in which the agent takes this action, for the manual.
     public String occasion() {
         return occasion;
     }

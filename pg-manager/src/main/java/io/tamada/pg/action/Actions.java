@@ -8,8 +8,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Performs every [Action]. It checks the pause, and reports what it has done to the journal.
-/// Thread-safe: an effect runs on the thread of its caller.
+/// Performs every [Action], unless a pause forbids it, and reports it to the journal. Thread-safe:
+/// an effect runs on the caller's thread.
 public final class Actions {
 
     private static final System.Logger LOG = System.getLogger(Actions.class.getName());
@@ -29,8 +29,9 @@ public final class Actions {
 
     /// Runs an effect, unless a pause forbids it.
     ///
-    /// @param why the facts that have led to it
-    /// @return what it has affected; empty if there was nothing to do, or it was withheld
+    /// @param why the reason, for the journal
+    /// @return the affected slots, processes or paths; empty if there was nothing to do, or if a
+    ///   pause forbids the action
     public <E extends Exception> List<String> perform(Action action, String why, Effect<E> effect)
             throws E {
         if (action.inPause() == Action.InPause.WITHHELD && paused.getAsBoolean()) {

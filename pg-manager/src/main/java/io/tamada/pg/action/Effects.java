@@ -9,7 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The means by which slots are dropped, and sessions and processes are ended.
+/// Creates the effects that drop slots, and that terminate sessions and processes.
 public final class Effects {
 
     /// A session with the local server.
@@ -39,7 +39,8 @@ public final class Effects {
         return each(session, "pg_cancel_backend(it)", pids);
     }
 
-    /// As a condition of the query itself, the planner could run the call before the others.
+    /// Calls a function on each row of a query. The call is not part of the query's `WHERE` clause,
+    /// because the planner could evaluate it before the other conditions.
     private static Effect<SQLException> each(Session session, String call, String query) {
         return () -> {
             String affected =
@@ -50,7 +51,7 @@ public final class Effects {
         };
     }
 
-    /// Asks processes of the server to exit.
+    /// Sends `SIGTERM` to processes of the server.
     public static Effect<RuntimeException> terminate(Collection<OsProcess> processes) {
         return () -> {
             List<String> affected = new ArrayList<>();

@@ -1,4 +1,4 @@
-/// Every drop, kill and deletion: their list, and the executor that performs them.
+/// Lists and performs the agent's destructive actions: every drop, kill and deletion.
 @NullMarked
 package io.tamada.pg.action;
 

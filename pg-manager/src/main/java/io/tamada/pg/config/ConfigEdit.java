@@ -11,7 +11,8 @@ import java.io.IOException;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/// The sole right to write the files of the running server, until it is closed. For one thread.
+/// Exclusive access to the configuration files of the running server, until it is closed. Only the
+/// thread that opened it may use it.
 public final class ConfigEdit implements AutoCloseable {
 
     private final DataDirectory data;
@@ -22,7 +23,7 @@ public final class ConfigEdit implements AutoCloseable {
     private final HeldBackCommits heldBack;
     private final ConfigWriter writer;
 
-    /// Releases the writer's lock, which the caller has taken, when it is closed.
+    /// The caller must hold the writer's lock. [#close] releases it.
     ConfigEdit(
             DataDirectory data,
             ServerRole role,
@@ -46,7 +47,7 @@ public final class ConfigEdit implements AutoCloseable {
     public record Written(
             MemberRole role, Parameters parameters, @Nullable RecoverySettings recovery) {}
 
-    /// Writes the files for the server's present role and source.
+    /// Writes the files for the server's current role and upstream.
     public Written rewrite() throws IOException, InterruptedException {
         boolean recovers = data.hasRecoverySignal();
         MemberRole fitting = fitting(role.current(), recovers);
@@ -57,7 +58,8 @@ public final class ConfigEdit implements AutoCloseable {
         return new Written(fitting, content.parameters(), recovery);
     }
 
-    /// Returns the role whose settings apply, if the files disagree with the assumed one.
+    /// Returns the role whose settings apply. This is the assumed role, unless it contradicts
+    /// whether the data directory is marked for recovery.
     static MemberRole fitting(MemberRole assumed, boolean standby) {
         boolean fits =
                 standby
@@ -66,7 +68,7 @@ public final class ConfigEdit implements AutoCloseable {
         return fits ? assumed : standby ? MemberRole.REPLICA : MemberRole.PRIMARY;
     }
 
-    /// Writes the files of a standby with another source.
+    /// Writes the files of a standby that changes its upstream.
     public void follow(ServerRole.Source source, RecoverySettings recovery)
             throws IOException, InterruptedException {
         Content content = contents.of(source.role(), true);
@@ -77,7 +79,7 @@ public final class ConfigEdit implements AutoCloseable {
         writer.write(content, recovery);
     }
 
-    /// In synchronous mode, removes the `synchronous_standby_names` of `ALTER SYSTEM`.
+    /// In synchronous mode, removes a `synchronous_standby_names` that was set with `ALTER SYSTEM`.
     public void removeSyncOverride() throws IOException {
         writer.removeSyncOverride();
     }
@@ -87,12 +89,12 @@ public final class ConfigEdit implements AutoCloseable {
         return state.areUnread();
     }
 
-    /// Has the server reload the files, and waits for that up to the deadline.
+    /// Reloads the configuration, and waits for the reload until the deadline.
     public void reload(Deadline by) throws SQLException, InterruptedException {
         writer.reload(by);
     }
 
-    /// The same without a wait, for a server that accepts no connections.
+    /// Signals a reload without waiting for it, for a server that accepts no connections.
     public void signalReload() {
         writer.signalReload();
     }

@@ -14,14 +14,16 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which settings the server's files get, when they get them, and what follows a failed
-/// start. Pure: the simulator runs it too.
+/// Decides which settings are written to the configuration files, when they are written, and what
+/// to do after a failed start. It has no side effects, so the simulator runs it too.
 ///
-/// A change passes two gates. The trial keeps out what PostgreSQL is known to reject. If the server
-/// still does not start, a fallback restores the values with which it last ran.
+/// There are two protections against a bad change. First, a trial holds back the settings that
+/// PostgreSQL is known to reject. Second, if the server still does not start, a fallback restores
+/// the values with which it last ran.
 public final class ConfigPlan {
 
-    /// An earlier value of these could weaken access control, encryption, archiving or durability.
+    /// The parameters that a fallback never restores, because an earlier value could weaken access
+    /// control, encryption, archiving or durability.
     private static final Pattern PROTECTED =
             Pattern.compile(
                     "(hba|ident|hosts|config)_file|data_directory|unix_socket_(group|permissions)|ssl.*"
@@ -29,27 +31,27 @@ public final class ConfigPlan {
 
     private ConfigPlan() {}
 
-    /// When new settings reach the files.
+    /// When new settings are written to the files.
     public enum Change {
-        /// With the next start, or when the one in progress has completed.
+        /// At the next start, or when the start in progress has completed.
         WHEN_READY,
-        /// The end of their trial installs them.
+        /// When their trial has ended.
         AFTER_TRIAL,
-        /// Write them now, and have the server reload what has changed.
+        /// Immediately, followed by a reload if the files have changed.
         RELOAD
     }
 
     /// @param ready whether the server accepts connections, and is not being bootstrapped
-    /// @param tried whether these settings have a verdict
+    /// @param tried whether the trial of these settings has a result
     public static Change onChange(boolean ready, boolean tried) {
         return !ready ? Change.WHEN_READY : tried ? Change.RELOAD : Change.AFTER_TRIAL;
     }
 
-    /// What the files get.
+    /// The configuration to write, and the stages from which it was derived.
     ///
-    /// @param wanted what the user wants, apart from invalid values
-    /// @param accepted what has passed the trial
-    /// @param config the same after the fallback
+    /// @param wanted the user's configuration, with invalid values corrected
+    /// @param accepted the wanted configuration without the changes that failed the trial
+    /// @param config the configuration to write: the accepted one with the fallback applied
     /// @param fallback null if there is none, or if it has ended
     public record Write(
             ServerConfig wanted,
@@ -63,7 +65,8 @@ public final class ConfigPlan {
         }
     }
 
-    /// Until the first verdict, the files keep what they have.
+    /// Returns what to write before the first trial has a result. The files keep their current
+    /// values.
     ///
     /// @param inForce null if this member's server has never run
     public static Write beforeTrial(ServerConfig wanted, @Nullable ServerConfig inForce) {
@@ -72,7 +75,8 @@ public final class ConfigPlan {
         return new Write(config, config, config, null);
     }
 
-    /// A fallback lasts until one of its settings is changed again.
+    /// Returns what to write after a trial. A fallback lasts until one of its settings is changed
+    /// again.
     ///
     /// @param last null if this member's server has never run
     public static Write afterTrial(
@@ -87,8 +91,8 @@ public final class ConfigPlan {
                 : new Write(wanted, accepted, accepted, null);
     }
 
-    /// Returns what a running server has in effect after it has reloaded the files. A value that
-    /// waits for a restart has proved nothing.
+    /// Returns the configuration in effect on a running server after a reload. A value that is
+    /// pending a restart is not included, because it is not yet known to work.
     public static ServerConfig inEffect(Write written, PendingRestart pending) {
         Map<String, String> running = new HashMap<>();
         pending.reasons().forEach((name, change) -> running.put(name, change.oldValue()));
@@ -99,15 +103,16 @@ public final class ConfigPlan {
 
     /// An attempt to start the server that has failed.
     ///
-    /// @param written null if the settings had no verdict yet
+    /// @param written null if the settings had no trial result yet
     public record Failure(@Nullable Write written, TaskResult.Failed result) {}
 
-    /// What follows a failed attempt.
+    /// What to do after a failed attempt.
     public sealed interface Step {
-        /// Start with the same settings, because the cause may have been a passing one.
+        /// Start again with the same settings, because the failure may have been transient.
         record Repeat() implements Step {}
 
-        /// Start with the previous values of some settings. They stay unless that fails too.
+        /// Start with the previous values of some settings. These values are kept unless this
+        /// attempt fails too.
         record FallBack(Fallback fallback) implements Step {}
 
         /// End the start with this result.
@@ -134,8 +139,8 @@ public final class ConfigPlan {
                 : new Step.GiveUp(failures.get(1).result());
     }
 
-    /// Returns null unless the server has reported an error, and had a new value that may be
-    /// restored.
+    /// Returns the fallback that might avoid a failure. Returns null unless the server has reported
+    /// an error, and a parameter that may be restored had a new value.
     private static @Nullable Fallback remedy(
             Failure failure, @Nullable StartRecord last, Set<String> startupOnly) {
         Write written = failure.written();

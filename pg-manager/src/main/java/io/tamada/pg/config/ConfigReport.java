@@ -27,7 +27,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Explains why settings are not used as the user wrote them, or would not be.
+/// Reports the settings that are not used as the user wrote them, for the installed configuration
+/// and for a proposed one.
 final class ConfigReport {
 
     private static final System.Logger LOG = System.getLogger(Configuration.class.getName());
@@ -115,7 +116,7 @@ final class ConfigReport {
 
     /// Tries settings without installing them.
     ///
-    /// @param role the one for which the files are written now
+    /// @param role the role for which the files are currently written
     ConfigurationCheck check(ServerSettings settings, ClusterSettings cluster, MemberRole role)
             throws InterruptedException {
         Programs theirs =
@@ -161,8 +162,8 @@ final class ConfigReport {
         return new ConfigurationCheck(rejected, known, warnings, restart(own.accepted()));
     }
 
-    /// Returns the mistakes that a member installs all the same, because the previous value might
-    /// weaken durability or archiving.
+    /// Returns the harmful settings that a member would install anyway, because keeping the
+    /// previous value might weaken durability or archiving.
     private List<String> harmful(ClusterSettings cluster, ServerConfig config)
             throws InterruptedException {
         List<String> found = new ArrayList<>();
@@ -182,7 +183,7 @@ final class ConfigReport {
                                 + "' are connected");
             }
         } catch (SQLException e) {
-            // Only a running primary can tell.
+            // This check needs a running primary.
         }
         return found;
     }

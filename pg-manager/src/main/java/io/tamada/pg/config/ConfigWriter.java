@@ -26,14 +26,14 @@ import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the server's files, and has the server reload them.
+/// Writes the server's configuration files, and reloads them.
 final class ConfigWriter {
 
     private static final Duration POLL = Duration.ofMillis(5);
 
     private static final System.Logger LOG = System.getLogger(Configuration.class.getName());
 
-    /// Held from deriving a content until the server has it.
+    /// Held from the time a configuration is rendered until the server has been given it.
     final ReentrantLock lock = new ReentrantLock();
 
     private volatile @Nullable Content written;
@@ -52,7 +52,7 @@ final class ConfigWriter {
         this.state = state;
     }
 
-    /// Returns what was last written; null before that.
+    /// Returns the configuration that was last written; null before the first write.
     @Nullable Content written() {
         return written;
     }
@@ -99,8 +99,8 @@ final class ConfigWriter {
         installed = InstalledFiles.of(own);
     }
 
-    /// Before PostgreSQL 19 the setting only logs a warning, because it may have been set for a
-    /// coming upgrade.
+    /// Writes `pg_hosts.conf`. Before PostgreSQL 19, `postgresql.pg_hosts` only causes a warning,
+    /// because it may have been set for a planned upgrade.
     private void writeHosts(Content content) throws IOException {
         Content before = written;
         if (ServerConfig.hasHostsFile(content.version())) {
@@ -118,8 +118,8 @@ final class ConfigWriter {
         return !hosts.byRole().isEmpty() || (hosts.base() != null && !hosts.base().isEmpty());
     }
 
-    /// Writes what makes the server recover or not, and removes the recovery settings of `ALTER
-    /// SYSTEM`.
+    /// Creates or removes the signal files or `recovery.conf`. For a server in recovery, it also
+    /// removes the recovery settings from `postgresql.auto.conf`.
     ///
     /// @param recovery null for a primary
     void writeMarks(@Nullable RecoverySettings recovery, boolean standby, PgVersion version)
@@ -133,8 +133,8 @@ final class ConfigWriter {
         fileWriter.markStandby(version);
     }
 
-    /// The WAL receiver reads the password file only when it connects, so a cleaner of temporary
-    /// files may take it for unused.
+    /// Writes the password file again if it has been deleted. The WAL receiver reads it only when
+    /// it connects, so a cleaner of temporary files may consider it unused.
     void restorePasswordFile() {
         Content content = written;
         if (content == null || passwords.isEmpty() || instance.postmaster().process() == null) {
@@ -148,22 +148,26 @@ final class ConfigWriter {
             Pgpass.write(file, passwords);
             LOG.log(System.Logger.Level.WARNING, "Restored the deleted password file {0}", file);
         } catch (IOException _) {
-            // That rewrite reports the failure.
+            // The requested rewrite reports the failure.
             state.requestRewrite();
         } finally {
             lock.unlock();
         }
     }
 
-    /// An override that is in effect on a primary is removed only on the policy's order. The policy
-    /// must see it first, because the standbys in `/sync` may lack transactions committed under it.
+    /// In synchronous mode, removes `synchronous_standby_names` from `postgresql.auto.conf`.
+    ///
+    /// If that override is in effect on a primary, it is removed only on the policy's order. The
+    /// policy must see it first, because the standbys in `/sync` may lack transactions committed
+    /// under it.
     void removeSyncOverride() throws IOException {
         if (instance.clusterSettings().replication().isSynchronous()) {
             markForReload(new AutoConf(instance.data()).remove(SyncSetting.NAME));
         }
     }
 
-    /// Saves the copies of the files that a clone of this member gets.
+    /// Saves copies of the configuration files in the data directory, so that a clone includes
+    /// them.
     void saveBackups() {
         try {
             fileWriter.saveBackups();

@@ -47,8 +47,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The server's configuration files. Installs the settings that have passed their trial, for a
-/// start and on the running server. Thread-safe.
+/// Manages the server's configuration files. It installs the settings that have passed their trial,
+/// both before a start and on the running server. Thread-safe.
 public final class Configuration implements AutoCloseable {
 
     /// How long a server may take to read its files.
@@ -83,13 +83,15 @@ public final class Configuration implements AutoCloseable {
     private final RestartCheck restart;
     private final Reconciler rewrites;
 
-    /// When the server last loaded its files, and the same at the last look for a pending restart.
+    /// The value of `pg_conf_load_time()` at the last probe.
     private volatile String loadedAt = "";
 
+    /// The value of `loadedAt` at the last check for a pending restart.
     private volatile String comparedAt = "";
 
-    /// @param bootstrapping tells whether a bootstrap is in progress, which has the files to itself
-    /// @param unwritable tells why the data directory cannot be written
+    /// @param bootstrapping returns whether a bootstrap is in progress, during which nothing else
+    ///   changes the files
+    /// @param unwritable returns why the data directory cannot be written; empty if it can
     /// @param changed wakes the engine
     public Configuration(
             Background background,
@@ -140,11 +142,11 @@ public final class Configuration implements AutoCloseable {
         TaskResult attempt() throws InterruptedException;
     }
 
-    /// Starts the server once the newest settings have been tried, and with previous values if
-    /// [ConfigPlan#afterFailure] says so.
+    /// Starts the server after the trial of the newest settings. If the start fails,
+    /// [ConfigPlan#afterFailure] decides whether to try again with previous values.
     ///
-    /// @param crashed the restart after a crash does not wait: it uses the last settings that were
-    ///   tried
+    /// @param crashed whether this is a restart after a crash, which does not wait for a trial and
+    ///   uses the last settings that were tried
     public TaskResult startOrFallBack(boolean crashed, Start start) throws InterruptedException {
         if (!trials.submit(ordered.cluster())
                 && !(crashed && trials.verdict(role.current()) != null)) {
@@ -216,7 +218,8 @@ public final class Configuration implements AutoCloseable {
         }
         lastGood.launches();
         if (!content.choice().withheld().isEmpty()) {
-            // Only the running server can tell which of them are pending.
+            // Only the running server can show which of the withheld settings are pending a
+            // restart.
             state.requestRewrite();
         }
         state.serverStarts(content.parameters().raised());
@@ -230,7 +233,8 @@ public final class Configuration implements AutoCloseable {
         lastGood.started();
     }
 
-    /// Saves the copies of the files that a clone of this member gets.
+    /// Saves copies of the configuration files in the data directory, so that a clone includes
+    /// them.
     public void saveBackups() {
         writer.saveBackups();
     }
@@ -255,8 +259,8 @@ public final class Configuration implements AutoCloseable {
 
     // Restarts.
 
-    /// Returns why an operator's restart of the running server must be refused; empty if it need
-    /// not be. The files are tried first, as they are now.
+    /// Returns why an operator's restart of the running server must be refused; empty if it may
+    /// proceed. The current files are put through a trial first.
     public Optional<Finding> restartRefusal() throws InterruptedException {
         if (trials.submit(ordered.cluster())) {
             trials.repeat();
@@ -277,7 +281,7 @@ public final class Configuration implements AutoCloseable {
         return restart.check();
     }
 
-    /// Makes the next start try the settings that the last one fell back from.
+    /// Ends the fallback, so that the next start tries the new settings again.
     public void retryFallback() {
         lastGood.use(null);
     }
@@ -333,14 +337,15 @@ public final class Configuration implements AutoCloseable {
         }
     }
 
-    /// A standby with logical slots needs `hot_standby_feedback`.
+    /// Sets whether `hot_standby_feedback` must be on, which a standby with logical slots needs.
     public void needFeedback(boolean needed) throws InterruptedException {
         if (ordered.needFeedback(needed)) {
             catchUp();
         }
     }
 
-    /// Has logical consumers wait for the other quorum standbys. Returns immediately.
+    /// Leaves the slots of lagging quorum standbys out of `synchronized_standby_slots`, so that
+    /// logical consumers wait for the other standbys instead. Returns immediately.
     ///
     /// @see OrderedSettings#slotsBehind
     public void passOver(List<String> slotsBehind) {
@@ -352,13 +357,14 @@ public final class Configuration implements AutoCloseable {
 
     // The running server.
 
-    /// Waits until nobody else writes the files.
+    /// Locks the files for an edit, and waits if another thread is writing them.
     public ConfigEdit edit() throws InterruptedException {
         writer.lock.lockInterruptibly();
         return new ConfigEdit(instance.data(), role, state, contents, standby, heldBack, writer);
     }
 
-    /// Takes note of a probe that the server has answered.
+    /// Records the result of a successful probe, and requests a rewrite if the files no longer suit
+    /// the server.
     public void answered(SqlProbe.Facts facts) {
         loadedAt = facts.loadedAt();
         PgVersion version = new PgVersion(facts.version());
@@ -384,12 +390,13 @@ public final class Configuration implements AutoCloseable {
         return standby.following(upstream, leading);
     }
 
-    /// Whether the running standby has the source that these settings name.
+    /// Whether the running standby uses the `primary_conninfo` and `primary_slot_name` of these
+    /// settings.
     public boolean follows(RecoverySettings recovery) throws SQLException {
         return running.follows(recovery);
     }
 
-    /// Returns the `synchronous_standby_names` that the server's sessions have.
+    /// Returns the value of `synchronous_standby_names` in effect in the server's sessions.
     public String synchronousNames() throws SQLException {
         return running.synchronousNames();
     }
@@ -399,7 +406,7 @@ public final class Configuration implements AutoCloseable {
         return running.isReady();
     }
 
-    /// Whether it does so as a member, and not for a bootstrap.
+    /// Whether the server accepts connections, and no bootstrap is in progress.
     public boolean isInService() {
         return running.isReady() && !bootstrapping.getAsBoolean();
     }
@@ -417,13 +424,13 @@ public final class Configuration implements AutoCloseable {
         }
     }
 
-    /// Has the server reload its files, and tries them again.
+    /// Requests a reload and a new trial, because the files may have changed.
     public void readFilesAgain() {
         state.requestReload();
         trials.repeat();
     }
 
-    /// Checks whether what was wrong or pending still is. Called periodically.
+    /// Checks whether known problems and a pending restart still exist. Called periodically.
     public void recheck() throws InterruptedException {
         writer.restorePasswordFile();
         restart.recheck();
@@ -431,14 +438,16 @@ public final class Configuration implements AutoCloseable {
             return;
         }
         trials.repeatIfDue();
-        // The copies must keep no removed password, and give a new member no revoked access rule.
+        // Keep the copies current. They must not retain a removed password, or pass a revoked
+        // access rule to a new member.
         writer.saveBackups();
         if (state.pendingRestart().isPending() || !loadedAt.equals(comparedAt)) {
             recheckPending();
         }
     }
 
-    /// `ALTER SYSTEM` and a reload begin or end a pending restart without the agent.
+    /// Requests a rewrite if the parameters that are pending a restart have changed. `ALTER SYSTEM`
+    /// followed by a reload can cause that without the agent.
     private void recheckPending() {
         String loaded = loadedAt;
         try {
@@ -467,7 +476,7 @@ public final class Configuration implements AutoCloseable {
         changed.run();
     }
 
-    /// Runs on the thread of the trials.
+    /// Called on the trial thread when a trial has ended.
     private void trialEnded(boolean installs) throws InterruptedException {
         if (installs) {
             state.requestRewrite();
@@ -526,7 +535,8 @@ public final class Configuration implements AutoCloseable {
         }
     }
 
-    /// Removes an override that is not in effect yet, before the next reload activates it.
+    /// Removes an `ALTER SYSTEM` override of `synchronous_standby_names` that is not in effect yet,
+    /// before the next reload activates it.
     private void removeHarmlessOverride(Parameters parameters) throws IOException {
         try {
             if (running.synchronousNames()
@@ -559,14 +569,16 @@ public final class Configuration implements AutoCloseable {
         return trials.awaitIdle(by);
     }
 
-    /// Returns what this configuration leaves pending; empty until it has been tried and installed.
+    /// Returns the pending restart that results from this configuration; empty until the
+    /// configuration has been tried and installed.
     public Optional<PendingRestart> pendingRestart(ClusterSettings cluster) {
         return trials.hasEnded(cluster) && !state.areOutdated() && !writer.lock.isLocked()
                 ? Optional.of(state.pendingRestart())
                 : Optional.empty();
     }
 
-    /// Returns the files that no longer have what the agent wrote. A bootstrap changes them itself.
+    /// Returns the files that have changed since the agent wrote them. Returns none during a
+    /// bootstrap, which changes them itself.
     public List<Path> editedFiles() {
         return bootstrapping.getAsBoolean() ? List.of() : writer.editedFiles();
     }

@@ -4,10 +4,12 @@ import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.sql.PgVersion;
 
-/// What one writing of the files puts into them, apart from the recovery settings.
+/// The configuration to write to `postgresql.conf`, `pg_hba.conf` and the related files, except for
+/// the recovery settings.
 ///
-/// @param parameters those of the choice, with what the policy has ordered
-/// @param keepsWal whether they keep all WAL for the archive
+/// @param choice the user's configuration after the trial and any fallback
+/// @param parameters the parameters of `choice`, together with those that the policy has ordered
+/// @param keepsWal whether the parameters retain all WAL, because some of it is not archived yet
 record Content(
         ServerSettings settings,
         PgVersion version,

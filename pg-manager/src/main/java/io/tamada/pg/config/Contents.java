@@ -19,8 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Derives the [Content] of the files from the user's settings and the policy's orders. Never waits
-/// for a trial.
+/// Builds the [Content] from the user's settings and the policy's orders. Never waits for a trial.
 final class Contents {
 
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
@@ -32,7 +31,7 @@ final class Contents {
     private final SyncSetting sync;
     private final ConfigReport report;
 
-    /// The version of the running server; unknown until it has answered.
+    /// The version of the running server; unknown until it has responded to a probe.
     private volatile PgVersion running = PgVersion.UNKNOWN;
 
     Contents(
@@ -50,7 +49,8 @@ final class Contents {
         this.report = report;
     }
 
-    /// A server keeps its minor release until it restarts, whichever binaries are installed.
+    /// Records the running server's version. A server keeps its minor release until it restarts,
+    /// even if newer binaries are installed.
     ///
     /// @param version unknown before a start
     void serverRuns(PgVersion version) {
@@ -61,7 +61,8 @@ final class Contents {
         return of(role, standby, standby ? instance.control().recent(CONTROL_WAIT) : null);
     }
 
-    /// @param control in recovery, limits must be at least those of the server that wrote the WAL
+    /// @param control the control file of a server in recovery, whose limits must be at least those
+    ///   of the server that wrote the WAL
     Content of(MemberRole role, boolean standby, ControlFile.@Nullable Read control)
             throws IOException, InterruptedException {
         ServerSettings settings = instance.settings();

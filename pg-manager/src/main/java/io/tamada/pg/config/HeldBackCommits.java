@@ -15,15 +15,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps a former primary from sending logical consumers the commits that no standby has confirmed.
 ///
-/// PostgreSQL ignores `synchronized_standby_slots` in recovery. So such a server refuses them until
-/// it is promoted again or gets an upstream, which it does only on the leader's history.
+/// PostgreSQL ignores `synchronized_standby_slots` in recovery. A former primary that starts as a
+/// standby therefore refuses logical consumers until it is promoted again or gets an upstream. It
+/// gets an upstream only when its data is on the leader's timeline history.
 final class HeldBackCommits {
 
     private final PgInstance instance;
     private final DecodingGate gate;
 
-    /// Whether the running server was seen streaming from one that has all its WAL, or without a
-    /// slot whose consumer waits for standbys.
+    /// Whether the last probe showed that the server refuses logical consumers unnecessarily: it is
+    /// a primary, it streams from a server that has all its WAL, or it has no failover slots.
     private volatile boolean needless;
 
     HeldBackCommits(PgInstance instance) {
@@ -33,7 +34,7 @@ final class HeldBackCommits {
 
     /// Called before `postgresql.conf` is written for the start of a standby.
     ///
-    /// @param upstream null if it is the one in the files
+    /// @param upstream null if the upstream in the files is kept
     /// @param control null if it could not be read
     void beforeStart(
             Content content, @Nullable Upstream upstream, ControlFile.@Nullable Read control)
@@ -57,21 +58,23 @@ final class HeldBackCommits {
 
     /// Called before `postgresql.conf` is written for the running server.
     ///
-    /// @param follows whether it is given an upstream
+    /// @param follows whether the server is being given an upstream
     void beforeRewrite(boolean follows) throws IOException {
         if (follows || needless) {
             gate.open();
         }
     }
 
-    /// Takes note of a probe.
+    /// Records the result of a probe.
     ///
-    /// @return true if the server refuses consumers without need, until its files are rewritten
+    /// @return true if the server refuses consumers unnecessarily, which ends when its files are
+    ///   rewritten
     boolean answered(SqlProbe.Facts facts) {
         SqlProbe.Recovery recovery = facts.recovery();
         SqlProbe.Receiver receiver = recovery.receiver();
-        // A receiver starts at the beginning of a segment, so it also streams from an upstream that
-        // lacks the rest of it. If the WAL ends there, only the upstream's own position tells.
+        // A WAL receiver starts at the beginning of a segment, so it can stream from an upstream
+        // that lacks the rest of that segment. If the local WAL ends at the segment's beginning,
+        // only the upstream's own position shows whether it has all of it.
         boolean streams =
                 receiver != null
                         && receiver.status().equals("streaming")

@@ -14,7 +14,8 @@ record InstalledFiles(Map<Path, PostgresText> contents) {
 
     static final InstalledFiles NONE = new InstalledFiles(Map.of());
 
-    /// Records files that have just been written. One without the header is the user's.
+    /// Records files that have just been written. A file without the agent's header belongs to the
+    /// user, and is left out.
     static InstalledFiles of(Collection<Path> files) {
         Map<Path, PostgresText> contents = new TreeMap<>();
         files.forEach(file -> contents.put(file, read(file)));

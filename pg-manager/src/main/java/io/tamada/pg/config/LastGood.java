@@ -11,20 +11,21 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers the configuration that is installed and the one that was last in effect, which
-/// [ConfigPlan] needs. It alone writes the [StartRecord].
+/// Remembers the installed configuration and the last one that was in effect, as input for
+/// [ConfigPlan]. No other class writes the [StartRecord].
 final class LastGood {
 
-    /// Null until settings that have a verdict are installed.
+    /// The installed configuration; null until settings with a trial result have been installed.
     private volatile @Nullable Write installed;
 
     private @Nullable ServerConfig launched;
 
-    /// Its fallback is on disk only after the server has started with it.
+    /// The current start record. Its fallback is saved to disk only after the server has started
+    /// with it.
     private volatile @Nullable StartRecord record;
 
-    /// What a stored fallback holds back although it must not, as 0.2.0 did. The files still have
-    /// it.
+    /// The part of a stored fallback that covers settings which must not be restored. Release 0.2.0
+    /// stored such fallbacks, and the files still have their old values.
     private @Nullable Fallback lifted;
 
     private final PgInstance instance;
@@ -49,8 +50,9 @@ final class LastGood {
         return record;
     }
 
-    /// Returns what stays in force instead of a rejected change. Returns null if this member's
-    /// server has never run, because the files are then those of `initdb` or of another member.
+    /// Returns the configuration whose values are kept when a change is rejected. Returns null if
+    /// this member's server has never run, because the files then come from `initdb` or from
+    /// another member.
     synchronized @Nullable ServerConfig inForce() throws InterruptedException {
         if (record() == null && instance.postmaster().find() == null) {
             return null;
@@ -72,7 +74,7 @@ final class LastGood {
         return now == null ? null : now.fallback();
     }
 
-    /// Returns what to write after this verdict.
+    /// Returns the configuration to write after this trial result, and records it as installed.
     synchronized Write install(Verdict verdict) throws InterruptedException {
         StartRecord last = record();
         Write write = ConfigPlan.afterTrial(verdict.wanted(), verdict.accepted(), last);
@@ -83,20 +85,21 @@ final class LastGood {
         return write;
     }
 
-    /// A server is about to read the installed configuration.
+    /// Records that a server is being started with the installed configuration.
     synchronized void launches() {
         Write now = installed;
         launched = now == null ? null : now.config();
     }
 
-    /// The server that was last launched accepts connections.
+    /// Saves the configuration of the last start, because that server now accepts connections.
     synchronized void started() {
         if (launched != null) {
             save(new StartRecord(launched, fallback()));
         }
     }
 
-    /// Records what the running server has in effect, whoever has started it.
+    /// Saves the configuration in effect on the running server, even if this agent did not start
+    /// it.
     synchronized void running(PendingRestart pending) {
         Write now = installed;
         if (now != null) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out, while the server runs, whether it would start again.
+/// Checks whether the running server would start again after a restart.
 final class RestartCheck {
 
     private static final System.Logger LOG = System.getLogger(Configuration.class.getName());
@@ -38,8 +38,8 @@ final class RestartCheck {
         this.role = role;
     }
 
-    /// Returns why the running server certainly cannot restart. Logs and reports that, or else the
-    /// failure of a trial start.
+    /// Returns why the running server certainly cannot restart. That reason, or else the failure of
+    /// a trial start, is logged and kept for [#problems].
     Optional<Finding> check() throws InterruptedException {
         Optional<Finding> certain =
                 instance.programs()
@@ -55,7 +55,7 @@ final class RestartCheck {
         return certain;
     }
 
-    /// Checks whether a known obstacle is still there.
+    /// Repeats the check if the last one found a problem.
     void recheck() throws InterruptedException {
         if (obstacle != null) {
             check();

@@ -56,13 +56,15 @@ final class RunningParameters {
         return String.valueOf(sql.one("SELECT current_setting('synchronous_standby_names')"));
     }
 
-    /// Whether this is a primary on which every commit would wait under these names.
+    /// Whether the server is a primary on which every commit would wait with this value of
+    /// `synchronous_standby_names`.
     boolean commitsWouldWait(String names) throws SQLException {
         return sql.call(RequiredStandbys.parse(names)::blockCommits);
     }
 
-    /// The server's own flag stays set when a pending value is removed from the files, and is also
-    /// set when the default replaces an equal value.
+    /// Lists the parameters that require a restart. `pg_settings.pending_restart` alone is not
+    /// enough: it stays set when a pending value is removed from the files, and it is also set when
+    /// the default replaces an equal value.
     private static final String SETTINGS =
 """
 SELECT name, setting, unit, vartype, set_by_file, pending_restart AND (set_by_file OR
@@ -120,8 +122,8 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
         return new PendingRestart(changes);
     }
 
-    /// A change is shown without a login. The text of an extension's parameter may be a key, so it
-    /// is left out.
+    /// Describes a pending change, which the REST API shows without authentication. The value of an
+    /// extension's string parameter may be a secret key, so it is hidden.
     ///
     /// @param wanted null if it is not known
     static PendingRestart.Change change(
@@ -131,8 +133,9 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
                 : new PendingRestart.Change(running.readable(), wanted == null ? "?" : wanted);
     }
 
-    /// PostgreSQL truncates `cluster_name`, and replaces each byte that is not printable ASCII: by
-    /// a question mark before version 16, and by an escape since.
+    /// Whether the server's `cluster_name` results from the given value. PostgreSQL truncates the
+    /// name, and replaces each byte that is not printable ASCII: with a question mark before
+    /// version 16, and with an escape sequence since then.
     static boolean isClusterName(String shown, byte[] given) {
         StringBuilder marked = new StringBuilder();
         StringBuilder escaped = new StringBuilder();
@@ -168,7 +171,8 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
         for (String name : List.of("primary_conninfo", "primary_slot_name")) {
             String wanted = recovery.parameters().getOrDefault(name, "");
             String present = inForce(name);
-            // Neither another file with the same passwords nor keepalives are worth a restart.
+            // A different password file with the same content, or different keepalive settings, do
+            // not justify a restart.
             String passfile = ConnInfo.value(present, "passfile");
             if (passfile != null && Pgpass.has(Path.of(passfile), recovery.passfile())) {
                 wanted = ConnInfo.without(wanted, "passfile");

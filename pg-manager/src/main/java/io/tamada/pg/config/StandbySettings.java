@@ -25,8 +25,8 @@ final class StandbySettings {
         this.login = login;
     }
 
-    /// Derives them from the known upstream. A server started by an earlier agent keeps those in
-    /// its file.
+    /// Returns the recovery settings for the known upstream. If an earlier agent started the
+    /// server, the upstream is unknown, and the settings in `postgresql.conf` are kept.
     RecoverySettings present() throws InterruptedException {
         ServerRole.Source source = role.source();
         if (source != null) {

@@ -27,7 +27,8 @@ final class StandbySlots {
     /// Returns the parameters with the derived value if the agent manages it, otherwise unchanged.
     ///
     /// @param inherited returns a parameter of the base file; null if it is not set
-    /// @param behind the slots to leave out as far as a quorum allows, the worst first
+    /// @param behind the slots of lagging standbys, the worst first; they are left out as long as a
+    ///   quorum remains
     /// @param standby this member if it is a standby; null on a primary
     static Parameters managed(
             Parameters parameters,
@@ -62,24 +63,28 @@ final class StandbySlots {
         return new Parameters(values, parameters.raised(), parameters.problems());
     }
 
-    /// While a listed slot does not exist, earlier minor releases fail every parallel query or
-    /// ignore the value. Slots come and go with the members.
+    /// Whether this version tolerates a listed slot that does not exist, which happens as members
+    /// join and leave. Earlier minor releases then fail every parallel query or ignore the value.
     private static boolean acceptsMissingSlots(PgVersion version) {
         return version.atLeast(version.major() == 1700 ? 170_007 : 180_001);
     }
 
-    /// Only the consumer of a slot that outlives a failover can skip changes without an error.
+    /// Whether the cluster has logical slots that survive a failover, and the user has not set the
+    /// parameter. Only the consumer of such a slot can skip changes without getting an error.
     private static boolean isNeeded(ClusterSettings cluster, Function<String, String> own) {
         return (!SlotNames.logical(cluster).isEmpty()
                         || Values.bool(own.apply("sync_replication_slots")).orElse(false))
                 && own.apply(NAME).isBlank();
     }
 
-    /// Consumers wait for every listed slot. Any standbys that are enough for a commit are enough
-    /// for them, because an election finds the WAL of every such set.
+    /// Returns the list of slots. Logical consumers wait for every listed slot. Any set of standbys
+    /// that is enough for a commit is also enough for them, because an election finds the WAL of
+    /// every such set.
     ///
-    /// A standby needs the list only for its promotion. Until then its names are the placeholder or
-    /// those of the primary that it was cloned from, so it leaves out the slots that it never has.
+    /// A standby needs the list only when it is promoted. Until then, its
+    /// `synchronous_standby_names` is the placeholder or the value of the primary that it was
+    /// cloned from. It therefore leaves out the placeholder's slot and its own, which never exist
+    /// on it.
     static String of(String synchronousNames, List<String> behind, @Nullable MemberName standby) {
         RequiredStandbys required = RequiredStandbys.parse(synchronousNames);
         List<String> slots = new ArrayList<>(required.slots());

@@ -42,7 +42,7 @@ final class StartAttempts {
         return result;
     }
 
-    /// The fallback stays only if the attempt does not fail.
+    /// Attempts a start with a fallback, which is kept only if the attempt does not fail.
     private TaskResult attemptWith(Fallback fallback, Configuration.Start start)
             throws InterruptedException {
         LOG.log(

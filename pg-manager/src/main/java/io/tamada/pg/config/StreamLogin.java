@@ -19,14 +19,17 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a standby from giving up a working stream for a login that its upstream refuses, as when
-/// TLS is required on the standbys first. A change of `primary_conninfo` ends the stream, so a new
-/// login to the same upstream is installed only when it has worked, or the stream has ended anyway.
+/// Tests new replication credentials before a streaming standby switches to them. The upstream may
+/// still refuse them, for example when TLS is required on the standbys first.
+///
+/// A change of `primary_conninfo` ends the stream. New login settings for the same upstream are
+/// therefore installed only after a test login has succeeded, or when the stream has ended anyway.
 final class StreamLogin {
     private static final System.Logger LOG = System.getLogger(StreamLogin.class.getName());
     private static final String CONNINFO = "primary_conninfo";
 
-    /// What identifies the stream. The rest of the connection string is the login.
+    /// The parts of the connection string that identify the stream. The other parts are login
+    /// settings.
     private static final Pattern IDENTITY =
             Pattern.compile("(?<= )(host|port|application_name)=\\S*");
 
@@ -39,7 +42,7 @@ final class StreamLogin {
     private final Runnable whenReleased;
     private @Nullable Change change;
 
-    /// A login that waits to be installed.
+    /// New login settings that have not been installed yet.
     private final class Change {
         private final String conninfo;
         private final ServerSettings settings;
@@ -69,7 +72,8 @@ final class StreamLogin {
                 new LoginRehearsal(settings).replicate(upstream);
                 return false;
             } catch (SQLException e) {
-                // A server without a free WAL sender says nothing about the login.
+                // Other errors, such as the lack of a free WAL sender, do not mean that the login
+                // is refused.
                 if (!LoginRehearsal.isRefusal(e) && !LoginRehearsal.isUnreachable(e)) {
                     return false;
                 }
@@ -87,7 +91,8 @@ final class StreamLogin {
         }
     }
 
-    /// @param whenReleased must have the files written again
+    /// @param whenReleased called when the new login may be installed; it must request a rewrite of
+    ///   the files
     StreamLogin(
             Background background,
             PgInstance instance,
@@ -101,7 +106,8 @@ final class StreamLogin {
         this.whenReleased = whenReleased;
     }
 
-    /// Returns the settings that a running standby may get now. Never waits.
+    /// Returns the wanted settings, but with the current `primary_conninfo` while its new login is
+    /// held back. Never waits.
     synchronized RecoverySettings usable(
             ServerSettings settings, Upstream upstream, RecoverySettings wanted) {
         String next = wanted.parameters().getOrDefault(CONNINFO, "");
@@ -132,7 +138,8 @@ final class StreamLogin {
         return IDENTITY.matcher(conninfo).results().map(MatchResult::group).toList();
     }
 
-    /// A server that is up but cannot be asked is assumed to stream.
+    /// Whether the standby is streaming. A server that is up but cannot be queried is assumed to be
+    /// streaming.
     private boolean streams() {
         try {
             return "1"

@@ -11,7 +11,8 @@ import java.nio.file.Files;
 /// `backup_label` shows that too, but only until the first start.
 record CopyMark(DataDirectory data) {
 
-    /// Rewound data is no copy, because it has all WAL that the leader had at the rewind.
+    /// Whether the data is such a copy. Rewound data is not, because it has all WAL that the leader
+    /// had at the time of the rewind.
     boolean isSet() {
         return Files.exists(SideFile.COPY_MARK.of(data.root())) || BackupLabel.isBackup(data);
     }
@@ -21,7 +22,8 @@ record CopyMark(DataDirectory data) {
                 SideFile.COPY_MARK.of(data.root()), "", DurableFiles.permissionsIn(data.root()));
     }
 
-    /// Call this before a start, in which PostgreSQL renames the label.
+    /// Sets the mark if the data has the label of a backup. Call this before a start, because
+    /// PostgreSQL then renames `backup_label`.
     void keep() throws IOException {
         if (BackupLabel.isBackup(data)) {
             set();

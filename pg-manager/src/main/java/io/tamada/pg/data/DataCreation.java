@@ -34,17 +34,18 @@ public final class DataCreation {
         return flushedFiles.get();
     }
 
-    /// Called when a probe finds no data.
+    /// Records that a probe has found no data.
     void seenEmpty() {
         seenEmpty.set(true);
     }
 
-    /// Whether a probe has found no data since this was last asked, or data was created.
+    /// Returns whether a probe has found no data since the last call or since data was last
+    /// created, and resets that flag.
     boolean takeSeenEmpty() {
         return seenEmpty.getAndSet(false);
     }
 
-    /// Returns the cluster to which a copy must belong; null if it is unknown.
+    /// Returns the system identifier that a clone must have; null if it is unknown.
     public @Nullable SystemId cluster() {
         return cluster;
     }
@@ -61,12 +62,13 @@ public final class DataCreation {
         return state.bootstrapping();
     }
 
-    /// Returns the data that a failed bootstrap may move aside; null for none.
+    /// Returns the intent of the data that this manager last created, which may be moved aside
+    /// after a failed bootstrap; null for none.
     @Nullable Intent created() {
         return state.created();
     }
 
-    /// @param resumed the data of an interrupted bootstrap; null for none
+    /// @param resumed the intent of the interrupted bootstrap that is resumed; null for none
     synchronized void bootstrapBegins(@Nullable Intent resumed) {
         state = new State(state.filling(), true, resumed);
     }

@@ -75,7 +75,7 @@ final class DataRemoval {
         return emptied.stream().map(Path::toString).toList();
     }
 
-    /// @return those that existed
+    /// @return the paths that existed
     static List<String> deleteAll(List<Path> paths) throws IOException {
         List<String> deleted = new ArrayList<>();
         for (Path path : paths) {
@@ -87,6 +87,8 @@ final class DataRemoval {
         return deleted;
     }
 
+    /// Empties a WAL directory, and deletes the table files that have other hard links.
+    ///
     /// @return the directories in which something was deleted
     static List<String> free(Path wal, List<Path> tables) throws IOException {
         Set<Path> changed = new LinkedHashSet<>();
@@ -110,7 +112,7 @@ final class DataRemoval {
         }
     }
 
-    /// @return the moves of those that existed
+    /// @return a description of each move; paths that do not exist are skipped
     static List<String> rename(List<Path> paths, UnaryOperator<Path> target) throws IOException {
         List<String> moved = new ArrayList<>();
         for (Path path : paths) {
@@ -122,7 +124,8 @@ final class DataRemoval {
         return moved;
     }
 
-    /// Deletes through the open directory, so that a mount on its path cannot redirect that.
+    /// Deletes entries relative to the open directory, so that a volume that is mounted on its path
+    /// meanwhile is not affected.
     private static void deleteEntries(
             Path directory, DirectoryStream.Filter<Path> covered, CheckedDirectories checked)
             throws IOException {
@@ -192,9 +195,10 @@ final class DataRemoval {
                 : Optional.empty();
     }
 
-    /// Renames the directory to `….failed`, `….failed.2` and so on, and likewise what it covers.
+    /// Renames the data directory to `….failed`, `….failed.2` and so on. The WAL and tablespace
+    /// files that the intent covers are moved aside in the same way.
     ///
-    /// @return its new name; nothing if it was empty
+    /// @return the new path; empty if the directory was empty
     static List<String> moveAside(DataDirectory data, Intent intent) throws IOException {
         Map<Path, Path> moved = new HashMap<>();
         Map<String, Path> links = data.links();

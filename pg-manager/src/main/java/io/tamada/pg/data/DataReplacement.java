@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// One attempt to fill the data directory. It runs the program, watches that the paths keep leading
-/// to the same directories, and has [DataStore] record each step before it runs.
+/// One attempt to populate the data directory by a clone or a bootstrap. It runs the program,
+/// checks that the paths still lead to the same directories, and records each step through
+/// [DataStore] before it runs.
 public final class DataReplacement {
 
     private final DataStore store;
@@ -34,7 +35,7 @@ public final class DataReplacement {
     /// The tablespace locations that were empty before the tool ran.
     private List<Path> vacant = List.of();
 
-    /// @param checked has had the data directory since before the intent was made
+    /// @param checked must already have included the data directory when the intent was created
     /// @param spares whether the content may be an operator's data
     DataReplacement(
             DataStore store,
@@ -55,9 +56,10 @@ public final class DataReplacement {
         checked.add(intent.links().values());
     }
 
-    /// Runs one of PostgreSQL's programs in the data directory, which it must know as `.`. Whatever
-    /// is mounted on the path later is then out of its reach. It does not clean up, because it
-    /// knows the other directories by their paths.
+    /// Runs a PostgreSQL program with the data directory as its working directory. The program must
+    /// refer to it as `.`, so that it cannot write to a volume that is mounted on the path later.
+    /// The program's own cleanup is turned off, because it would access the other directories by
+    /// their paths.
     public CommandResult runInside(Command program) throws IOException, InterruptedException {
         Path root = data.root();
         boolean created = Files.notExists(root);
@@ -73,13 +75,13 @@ public final class DataReplacement {
         return result;
     }
 
-    /// Runs a user's method, which knows the data directory by its path.
+    /// Runs a custom replica or bootstrap method, which accesses the data directory by its path.
     ///
     /// @param mounts whether the method itself mounts a volume there
     public CommandResult runMethod(Command method, boolean mounts)
             throws IOException, InterruptedException {
         Path target = Mounts.target(data.root());
-        // Whatever such a method has mounted is its own result.
+        // A volume that the method mounts itself is part of its result, so no location is recorded.
         String place = mounts ? "" : IntentFile.place(data.root());
         checked.verify();
         store.methodRuns(place);
@@ -94,10 +96,11 @@ public final class DataReplacement {
                 checked.disown(data.root());
             }
             if (isDisplaced()) {
-                // The new volume may hide the first note.
+                // Write the note again, because the new volume may hide the first one.
                 store.methodRuns(place);
             } else if (!succeeded) {
-                // Covers a directory that the method has put in the place of the first.
+                // Write the intent again, in case the method has replaced the directory with a new
+                // one.
                 store.begin(intent);
             }
         }
@@ -116,7 +119,7 @@ public final class DataReplacement {
         return result;
     }
 
-    /// Whether the paths have stopped leading to the directories of this attempt.
+    /// Whether a path now leads to a different directory than when this attempt began.
     boolean isDisplaced() {
         return checked.hasChanged();
     }
@@ -125,7 +128,8 @@ public final class DataReplacement {
         return intent;
     }
 
-    /// Deletes the content even if it has a control file, because reinit was requested.
+    /// Allows the content to be deleted even if it has a control file, because an operator has
+    /// requested reinit.
     public void deletesAnyCluster() {
         spares = false;
     }
@@ -146,11 +150,13 @@ public final class DataReplacement {
         store.begin(intent);
     }
 
-    /// For a method that updates the existing files, unless they may be an operator's data.
+    /// Records the intent without emptying the directory, for a method that updates the existing
+    /// files. Files that may be an operator's data are moved aside first.
     public void startInPlace() throws IOException {
         checked.verify();
         if (spares) {
-            // The new record would cover their control file.
+            // Move them first, because the new intent would cover their control file and so allow
+            // their deletion.
             store.moveClusterAside(intent);
             spares = false;
         }

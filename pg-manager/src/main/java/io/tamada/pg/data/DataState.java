@@ -11,39 +11,43 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// What a data directory holds, judged by its files and by the agent's record of the last
-/// operation. Only [DataStore] changes it.
+/// The state of a data directory, derived from its files and from the recorded [Intent]. Only
+/// [DataStore] changes it.
 public sealed interface DataState {
 
-    /// It is empty or missing.
+    /// The directory is empty or missing.
     record Empty() implements DataState {}
 
-    /// It cannot be listed.
+    /// The directory cannot be listed.
     record Unreadable(String problem) implements DataState {}
 
-    /// It has other files and no trace of a cluster, so `data_dir` is probably wrong. It is never
-    /// replaced.
+    /// The directory has unrelated files and no trace of a cluster, so `data_dir` is probably
+    /// wrong. Its content is never replaced.
     record Foreign(String problem) implements DataState {}
 
-    /// It has a part of a cluster that no record explains. It is replaced only on request.
+    /// The directory has part of a cluster, and no recorded intent explains it. Its content is
+    /// replaced only on an operator's request.
     record Remains(String problem) implements DataState {}
 
-    /// A clone or a bootstrap has not finished writing it. The content is the agent's to delete.
+    /// A clone or a bootstrap has not finished writing the directory. The agent may delete the
+    /// content.
     record Filling(boolean byBootstrap) implements DataState {}
 
-    /// It has a cluster that a killed method may have written, although no record covers it. The
-    /// data may also be valuable, so it is neither started nor deleted.
+    /// The directory has a cluster that a killed replica or bootstrap method may have written,
+    /// although no recorded intent covers it. The data may also be valuable, so it is neither
+    /// started nor deleted.
     record Doubtful(String problem) implements DataState {}
 
-    /// A bootstrap has written it; the recovery and `post_bootstrap` have not finished.
+    /// A bootstrap method has written the data, but recovery and `post_bootstrap` have not
+    /// finished.
     ///
-    /// @param timeline that of the data before the recovery
+    /// @param timeline the timeline of the data before the recovery
     record Recovering(int timeline) implements DataState {}
 
-    /// `pg_rewind` has changed it, and has not finished.
+    /// `pg_rewind` has changed the data, and has not finished.
     record HalfRewound() implements DataState {}
 
-    /// It has a cluster that can be started.
+    /// The directory has a cluster that can be started.
     record Whole() implements DataState {}
 
     static DataState read(ServerSettings settings) {
@@ -95,8 +99,7 @@ public sealed interface DataState {
         return this instanceof Filling || this instanceof Recovering || this instanceof HalfRewound;
     }
 
-    /// Returns why no server, crash recovery or rewind may run on it; empty if nothing forbids
-    /// that.
+    /// Returns why no server, crash recovery or rewind may run on the data; empty if they may.
     default Optional<Finding> startObstacle() {
         String interrupted = "an interrupted %s has left the data inconsistent";
         String message =

@@ -38,8 +38,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The only class that changes the [DataState], and that deletes or moves data. It records each
-/// operation before its first change, and removes the record only when the result is on disk.
-/// Without a request, it deletes only what such a record covers.
+/// operation as an [Intent] before the first change, and removes that record only when the result
+/// is on disk. Without an operator's request, it deletes only what a recorded intent covers.
 public final class DataStore {
 
     private static final System.Logger LOG = System.getLogger(DataStore.class.getName());
@@ -78,7 +78,7 @@ public final class DataStore {
         firstLocation = DataLocation.of(data.root());
     }
 
-    /// Returns one for work apart from a manager, which sees one set of settings.
+    /// Returns an instance with fixed settings, for use outside a manager.
     public static DataStore of(ServerSettings settings, Actions actions) {
         CommandRunner runner = new CommandRunner();
         PgInstance instance = PgInstance.of(settings, runner);
@@ -102,8 +102,8 @@ public final class DataStore {
         return data;
     }
 
-    /// Returns the result of a probe if there is no data to start; null if there is. Data that
-    /// appears after such a result is [not replaced][#hasAppeared].
+    /// Returns the probe result for a directory without data that can be started; null if it has
+    /// such data. Data that appears after this result is [not replaced][#hasAppeared].
     public LocalPostgres.@Nullable NoData absence() {
         DataState state = state();
         if (data.hasData()
@@ -117,8 +117,8 @@ public final class DataStore {
                         : replacementObstacle(state).map(Finding::text).orElse(null));
     }
 
-    /// Returns why the content must not be replaced without an operator's request; empty if there
-    /// is none, or only what a recorded operation has left.
+    /// Returns why the content must not be replaced without an operator's request. Returns nothing
+    /// if the directory is empty, or holds only the leftovers of a recorded clone or bootstrap.
     public Optional<Finding> replacementObstacle() {
         return replacementObstacle(state());
     }
@@ -212,7 +212,7 @@ public final class DataStore {
         return all;
     }
 
-    /// Called by each probe.
+    /// Updates [#isCopy]. Called by each probe.
     public void observe() {
         copy = mark.isSet();
     }
@@ -225,7 +225,8 @@ public final class DataStore {
 
     // ---- running a server
 
-    /// Prepares the start of a server. What it changes is no leftover of an earlier operation.
+    /// Prepares the start of a server. The intent of an earlier operation is removed, because data
+    /// that a server has changed is no longer its leftover.
     public void beforeStart() throws IOException {
         serverRuns();
         closeToOthers();
@@ -240,7 +241,7 @@ public final class DataStore {
         }
     }
 
-    /// Prepares, in addition, the start of a standby.
+    /// Makes the additional preparations for the start of a standby.
     public void beforeStandbyStart() throws IOException, InterruptedException {
         mark.keep();
         RewoundWal.erase(data, instance.control(), actions, Map.of());
@@ -257,24 +258,26 @@ public final class DataStore {
         }
     }
 
-    /// Ends whatever is on record, because a server runs on the data as a member. An operation that
-    /// has begun since the caller saw that server keeps its record.
+    /// Removes the recorded intent, because a server runs on the data as a cluster member. A clone
+    /// or bootstrap that has begun since the caller saw that server keeps its intent.
     public void serverRuns() throws IOException {
         if (!creation.isBootstrapping() && !creation.isFilling()) {
             intents.delete();
         }
     }
 
-    /// Ends the doubt about a method's result, because a server has started on it.
+    /// Removes the note of an unfinished replica or bootstrap method, because a server has started
+    /// on the data.
     public void serverStarted() throws IOException {
         if (!creation.isFilling()) {
             intents.methodEnded();
         }
     }
 
-    /// Ends [#isCopy].
+    /// Records that the data has caught up with a leader, so that [#isCopy] returns false.
     ///
-    /// @param flush flushes the directory, for which the caller must not wait
+    /// @param flush the job that flushes the directory in the background, because the caller must
+    ///   not wait for that
     public void caughtUp(Job flush) {
         copy = false;
         if (mark.clear()) {
@@ -284,7 +287,8 @@ public final class DataStore {
 
     // ---- filling the directory
 
-    /// The time in which the directory's content is not valid, and nothing else may write there.
+    /// The period in which the directory is being populated. Until it is closed, the content is not
+    /// valid, and nothing else may write there.
     public interface Filling extends AutoCloseable {
         @Override
         void close();
@@ -295,10 +299,11 @@ public final class DataStore {
         return creation::fillEnds;
     }
 
-    /// Does the copying for [#keepHostFiles] while the server still runs, so that a lack of room
-    /// does not cost a stop. The caller ends with [#discardUnusedHostFiles].
+    /// Makes the copies for [#keepHostFiles] in advance, while the server still runs, so that it is
+    /// not stopped in vain if the disk is full. The caller must call [#discardUnusedHostFiles]
+    /// afterwards.
     ///
-    /// @return why they cannot be saved; empty if they are
+    /// @return why the certificates and keys cannot be saved; empty on success
     public Optional<Finding> saveHostFiles() throws InterruptedException {
         try {
             releaseHostFiles();
@@ -320,16 +325,18 @@ public final class DataStore {
     }
 
     /// Copies the member's certificates and keys out of the directory, before an operation replaces
-    /// them. They return when it ends, or else before the next start.
+    /// them. They are restored when the operation ends, or else before the next start.
     public void keepHostFiles() throws IOException, InterruptedException {
         releaseHostFiles();
-        // What an unfinished operation has left may be its source's, or truncated.
+        // The files that an unfinished operation has left may be truncated, or come from its
+        // source.
         if (!state().isUnfinished()) {
             hostFiles.keep();
         }
     }
 
-    /// Ends [#keepHostFiles] if the data is whole, as after a failure that has changed nothing.
+    /// Restores the files saved by [#keepHostFiles] if the data is complete, for example after a
+    /// failure that has changed nothing.
     public void releaseHostFiles() throws IOException {
         if (state() instanceof DataState.Whole) {
             hostFiles.restoreUnlessRenewed();
@@ -344,15 +351,17 @@ public final class DataStore {
                 this, instance.programs(), writers, checked, intent(kind), mayHaveOperatorsData());
     }
 
-    /// An operator may have copied a cluster into the directory of an interrupted clone or
-    /// bootstrap. Those rarely leave a control file, which most tools write last.
+    /// Whether the directory of an interrupted clone or bootstrap has a control file that the
+    /// intent does not cover. An operator may have copied a cluster there: interrupted operations
+    /// rarely leave a control file, because most tools write it last.
     private boolean mayHaveOperatorsData() throws IOException {
         return state() instanceof DataState.Filling
                 && ControlFile.bytes(data) != null
                 && !intents.coversControlFile();
     }
 
-    /// Moves that data aside, with what the intent covers outside the directory.
+    /// Moves what may be an operator's data aside, together with the WAL and tablespace files that
+    /// the intent covers.
     void moveClusterAside(Intent intent) throws IOException {
         var _ =
                 actions.perform(
@@ -361,7 +370,8 @@ public final class DataStore {
                         () -> new Leftovers(data, intent).moveClusterAside(intents.file()));
     }
 
-    /// Adds to the problem of a clone that files which were moved aside still take up space.
+    /// Appends a hint to a clone's error message if files that were moved aside still take up
+    /// space.
     public String withKeptFiles(String problem) {
         Path kept = SideFile.IN_THE_WAY.of(Mounts.target(data.root()));
         return Files.isDirectory(kept)
@@ -404,7 +414,8 @@ public final class DataStore {
                         () -> DataRemoval.delete(data, intent, checked, why));
     }
 
-    /// Ends the record, except for where an empty directory is to have its WAL and tablespaces.
+    /// Removes the recorded intent. If the directory is empty, the targets of its WAL and
+    /// tablespace links are kept for the next attempt.
     public void keepOnlyLinks(String version, Map<String, Path> links) throws IOException {
         if (links.isEmpty() || !data.isEmpty()) {
             intents.delete();
@@ -418,7 +429,8 @@ public final class DataStore {
         Files.deleteIfExists(data.file(name));
     }
 
-    /// Removes from a backup or a copy what would keep it from starting, or would promote it.
+    /// Fixes the permissions that would prevent a restored backup or a clone from starting, and
+    /// removes the trigger file that would promote it.
     public void tidyCopy() throws IOException {
         closeToOthers();
         deleteInherited("promote");
@@ -426,8 +438,8 @@ public final class DataStore {
 
     // ---- a clone
 
-    /// Begins a clone that no operator has requested. An unfinished bootstrap makes way for it,
-    /// because another member has bootstrapped the cluster in the meantime.
+    /// Prepares a clone that no operator has requested. The data of an unfinished bootstrap is
+    /// moved aside, because another member has bootstrapped the cluster in the meantime.
     ///
     /// @param serverRuns whether a server runs on the directory
     public void beforeClone(boolean serverRuns) throws IOException {
@@ -437,7 +449,8 @@ public final class DataStore {
         }
     }
 
-    /// Whether there is a cluster where a probe has found no data. Answers only once.
+    /// Whether a cluster has appeared in the directory since a probe found no data. Returns true
+    /// only once for each such probe.
     public boolean hasAppeared() {
         return creation.takeSeenEmpty()
                 && data.hasData()
@@ -472,8 +485,8 @@ public final class DataStore {
         deleteInherited(DataDirectory.UNFINISHED);
     }
 
-    /// Notes that a method has succeeded. If a later step fails or the agent stops, the next
-    /// attempt deletes this copy.
+    /// Records that a method has succeeded, so that the intent covers the new control file. If a
+    /// later step fails or the agent stops, the next attempt deletes this copy.
     public void copyComplete() throws IOException {
         Intent recorded = intents.read();
         if (recorded != null) {
@@ -514,7 +527,7 @@ public final class DataStore {
 
     /// Begins a bootstrap, or resumes one that is [DataState.Recovering].
     ///
-    /// @return why it cannot; empty if it has begun
+    /// @return why the bootstrap cannot begin; empty if it has begun
     public Optional<Finding> beginBootstrap() {
         Optional<Finding> obstacle = unwritable();
         DataState state = state();
@@ -546,8 +559,8 @@ public final class DataStore {
         creation.forgetCreated();
     }
 
-    /// Moves aside what an interrupted method has left if it may be complete, because there is no
-    /// leader to copy it from again.
+    /// Moves aside the data of an interrupted method if it may be complete. It is not deleted,
+    /// because there is no leader to copy it from again.
     public void spareInterrupted() throws IOException {
         if (state() instanceof DataState.Filling && data.hasData()) {
             setAside(
@@ -566,7 +579,7 @@ public final class DataStore {
         }
     }
 
-    /// Makes the data [DataState.Recovering].
+    /// Flushes the data, and changes its state to [DataState.Recovering].
     public void beginRecovery(DataReplacement replacement)
             throws IOException, InterruptedException {
         sync();
@@ -595,7 +608,8 @@ public final class DataStore {
         return creation.created() != null;
     }
 
-    /// Moves that data aside. Never moves other data.
+    /// Moves aside the data that this agent's last bootstrap or clone has created. Never moves
+    /// other data.
     public void discardCreated() throws IOException {
         creation.bootstrapEnds();
         setAside(creation.created(), "the bootstrap has failed");
@@ -615,15 +629,17 @@ public final class DataStore {
 
     // ---- a rewind
 
-    /// From `pg_rewind`'s first change until [#commitRewind], the data is [DataState.HalfRewound].
+    /// Records the intent to rewind. From `pg_rewind`'s first change until [#commitRewind], the
+    /// state is [DataState.HalfRewound].
     public void beginRewind() throws IOException, InterruptedException {
         intents.write(
                 Intent.of(Intent.Kind.REWIND, instance.programs().version().majorText(), Map.of()));
     }
 
-    /// Removes what `pg_rewind` should not have left. Can be repeated.
+    /// Cleans up after `pg_rewind`: removes copied slots, abandoned WAL and the trigger file, and
+    /// restores this host's certificates and keys. Can be repeated.
     ///
-    /// @param former the history of the data before the rewind, by the beginning of each timeline
+    /// @param former the position at which each timeline of the data began, before the rewind
     public void tidyRewound(Map<Timeline, Lsn> former) throws IOException, InterruptedException {
         if (!data.version().atLeast(110_000)) {
             // Before PostgreSQL 11, pg_rewind copies the source's slots, which would retain WAL
@@ -658,17 +674,19 @@ public final class DataStore {
         return true;
     }
 
-    // ---- saved WAL, and the two versions of an upgrade, which keeps a record of its own
+    // ---- saved WAL, and the old and new data of a major upgrade, which records its own progress
 
-    /// Deletes files and directories, as far as they exist.
+    /// Deletes the given files and directories if they exist.
     public void delete(Action action, String why, List<Path> paths) throws IOException {
         var _ = actions.perform(action, why, () -> DataRemoval.deleteAll(paths));
     }
 
-    /// Frees the space of a version that cannot start again.
+    /// Frees the disk space of the old version's data after an upgrade, when that data cannot be
+    /// started again.
     ///
-    /// @param wal is emptied
-    /// @param tables lose their links to the files of the other version
+    /// @param wal the WAL directory, which is emptied
+    /// @param tables the directories from which the hard links to the other version's files are
+    ///   removed
     public void free(Path wal, List<Path> tables, String why) throws IOException {
         var _ =
                 actions.perform(
@@ -682,7 +700,7 @@ public final class DataStore {
                         Action.MOVE_VERSION, why, () -> DataRemoval.rename(List.of(from), _ -> to));
     }
 
-    /// The same for several entries, into an existing directory.
+    /// Like [#move], but moves several entries into an existing directory.
     public void moveInto(List<Path> entries, Path directory, String why) throws IOException {
         var _ =
                 actions.perform(

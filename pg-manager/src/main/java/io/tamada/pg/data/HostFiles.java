@@ -29,8 +29,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the certificates, keys and keytabs in the data directory while the data is replaced. They
-/// belong to this host, but a clone or a rewind brings those of its source.
+/// Preserves the certificates, keys and keytabs that are stored in the data directory while the
+/// data is replaced. They belong to this host, but a clone or a rewind overwrites them with those
+/// of its source.
 ///
 /// Only files that the configuration names are kept. Another key may belong to the data, such as
 /// that of an extension for encryption.
@@ -56,7 +57,7 @@ final class HostFiles {
     private final Supplier<ServerSettings> settings;
     private final Programs programs;
 
-    /// The place for which [#prepare] has made copies; null for none.
+    /// The location for which [#prepare] has made copies; null for none.
     private volatile @Nullable Path prepared;
 
     HostFiles(DataDirectory data, Supplier<ServerSettings> settings, Programs programs) {
@@ -73,7 +74,8 @@ final class HostFiles {
         return place.resolveSibling("." + place.getFileName() + ".0");
     }
 
-    /// Returns null if nothing is kept. Another user must not decide which certificate is served.
+    /// Returns the directory of the saved copies; null if there is none. A directory of another
+    /// user is ignored, because that user must not decide which certificate is served.
     private @Nullable Path kept() throws IOException {
         for (Path place : places().all()) {
             if (Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS) && isOwn(place)) {
@@ -87,8 +89,8 @@ final class HostFiles {
         return Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(OwnUser.id());
     }
 
-    /// Makes durable copies, which have no effect until [#keep]. The server may still run, and may
-    /// go on running if the agent is killed.
+    /// Makes durable copies, which are not used until [#keep] is called. The server may still be
+    /// running, and may keep running if the agent is killed.
     void prepare() throws IOException, InterruptedException {
         Set<Path> names = prepared == null && kept() == null ? names() : Set.of();
         if (!names.isEmpty()) {
@@ -128,8 +130,8 @@ final class HostFiles {
         }
     }
 
-    /// Returns when the copies are durable. Those of an operation that has not finished stay,
-    /// because the directory may have the source's files by now.
+    /// Saves the files, and returns when the copies are durable. Copies from an unfinished
+    /// operation are not replaced, because the data directory may have the source's files by now.
     void keep() throws IOException, InterruptedException {
         prepare();
         Path place = prepared;
@@ -145,8 +147,9 @@ final class HostFiles {
         restore(_ -> false);
     }
 
-    /// The same for whole data that has not just been replaced. `pg_rewind` writes the control file
-    /// last, so a file that is newer than that and the copies has been renewed, and stays.
+    /// Like [#restore()], for complete data that has not just been replaced. `pg_rewind` writes the
+    /// control file last. A file that is newer than both the control file and the copies has
+    /// therefore been renewed, and is not overwritten.
     void restoreUnlessRenewed() throws IOException {
         setAsideIfOutdated();
         Path place = kept();
@@ -171,7 +174,8 @@ final class HostFiles {
         }
     }
 
-    /// Once someone else has started a server on the data, they may have renewed its files too.
+    /// Moves the copies aside if someone else has started a server on the data since they were
+    /// made, because the certificates may have been renewed as well.
     private void setAsideIfOutdated() throws IOException {
         Path place = kept();
         if (place != null && modified(data.file("postmaster.opts")) > modified(place)) {
@@ -185,7 +189,7 @@ final class HostFiles {
         }
     }
 
-    /// Returns the paths within the data directory.
+    /// Returns the files to save, relative to the data directory.
     private Set<Path> names() throws IOException, InterruptedException {
         Set<Path> names = new TreeSet<>();
         if (DataDirectory.names(data.root(), HostFiles::mayBeOfHost).isEmpty()) {
@@ -206,12 +210,14 @@ final class HostFiles {
         return names;
     }
 
-    /// An interrupted `pg_rewind` leaves empty files.
+    /// Whether a path is readable and not an empty file, which an interrupted `pg_rewind` can
+    /// leave.
     private static boolean isUsable(Path path) {
         return Files.isReadable(path) && (Files.isDirectory(path) || path.toFile().length() > 0);
     }
 
-    /// Spares most members the questions to `postgres`.
+    /// Whether an entry of the data directory could be a certificate or a key. Most members have no
+    /// such entry, and so need not run `postgres` to read their parameters.
     private static boolean mayBeOfHost(String name) {
         return !DataDirectory.isFilledByServer(name)
                 && !DataDirectory.isOfOneRun(name)
@@ -219,8 +225,9 @@ final class HostFiles {
                 && !name.matches("PG_VERSION|log|.*\\.conf");
     }
 
-    /// The files may set a parameter that the agent does not manage, and may lack the latest
-    /// settings or those of another role.
+    /// Returns the paths named by the configuration files and by the agent's settings. Both are
+    /// needed: the files may set a parameter that the agent does not manage, and may lack the
+    /// latest settings or those of another role.
     private List<Path> configured() throws IOException, InterruptedException {
         ServerSettings now = settings.get();
         List<Map<String, String>> sections = new ArrayList<>(now.parameters.byRole().values());
@@ -240,7 +247,7 @@ final class HostFiles {
                 .toList();
     }
 
-    /// A symbolic link is kept as such.
+    /// Shortens a path to its first symbolic link, if it has one, so that the link itself is saved.
     private Path upToLink(Path name) {
         for (int count = 1; count < name.getNameCount(); count++) {
             if (Files.isSymbolicLink(data.root().resolve(name.subpath(0, count)))) {
@@ -250,7 +257,7 @@ final class HostFiles {
         return name;
     }
 
-    /// Copies durably. A directory keeps the entries that it has.
+    /// Copies durably. An existing target directory keeps its other entries.
     private static void copy(Path from, Path to, Predicate<Path> spared) throws IOException {
         if (Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS)) {
             if (!Files.isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
@@ -279,8 +286,8 @@ final class HostFiles {
         }
     }
 
-    /// For a mount point, or a file in another user's directory. `pg_rewind` has written it in the
-    /// same way.
+    /// Overwrites a file in place, for a mount point or a file in another user's directory.
+    /// `pg_rewind` has written it in the same way.
     private static void overwrite(Path from, Path to) throws IOException {
         Files.write(to, Files.readAllBytes(from));
         if (isOwn(to)) {
@@ -298,13 +305,14 @@ final class HostFiles {
             DurableFiles.sync(next);
         }
         if (Files.isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
-            // pg_rewind copies what a link of the source leads to.
+            // Where the source has a symbolic link, pg_rewind copies the link's target.
             FileTrees.delete(to);
         }
         DurableFiles.move(next, to);
     }
 
-    /// Such a file keeps its owner, and may be a mount point.
+    /// Whether the target already equals the copy. It is then left alone, so that it keeps its
+    /// owner; it may also be a mount point.
     private static boolean isUntouched(Path from, Path to) throws IOException {
         if (Files.isSymbolicLink(from) || Files.isSymbolicLink(to)) {
             return Files.isSymbolicLink(from)
@@ -317,8 +325,8 @@ final class HostFiles {
                 && mode(from).equals(mode(to));
     }
 
-    /// The copy of another user's file belongs to the server's user, and PostgreSQL refuses such a
-    /// key if its group can read it.
+    /// Returns the mode for a copy. The copy of another user's file belongs to the server's user,
+    /// and PostgreSQL refuses such a key if its group can read it.
     private static Set<PosixFilePermission> mode(Path file) throws IOException {
         Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
         return isOwn(file) || mode.contains(PosixFilePermission.OTHERS_READ)

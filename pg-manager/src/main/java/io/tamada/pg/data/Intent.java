@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param version the major version, which names this cluster's subdirectory of a tablespace
 /// @param walDirectories directories whose whole content belongs to this data directory
-/// @param tablespaces locations in which only the subdirectory of that version does
+/// @param tablespaces tablespace locations, in which only the subdirectory of this version belongs
+///   to this data directory
 /// @param links where `pg_wal` and `pg_tblspc/OID` pointed in the replaced data
 /// @param timeline in [Kind#RECOVERY], the timeline of the restored data; otherwise 0
 public record Intent(
@@ -48,7 +49,7 @@ public record Intent(
         links = Map.copyOf(links);
     }
 
-    /// Covers nothing outside the data directory.
+    /// Returns an intent that covers nothing outside the data directory.
     static Intent of(Kind kind, String version, Map<String, Path> links) {
         return new Intent(kind, version, Set.of(), Set.of(), links, 0);
     }
@@ -61,7 +62,7 @@ public record Intent(
         return new Intent(Kind.RECOVERY, version, walDirectories, tablespaces, links, from);
     }
 
-    /// Covers these directories as well.
+    /// Returns a copy that also covers these directories.
     Intent covering(Collection<Path> moreWal, Collection<Path> moreTablespaces) {
         Set<Path> wal = new HashSet<>(walDirectories);
         wal.addAll(moreWal);
@@ -80,7 +81,7 @@ public record Intent(
         return target == null ? List.of() : List.of(target);
     }
 
-    /// Where the links in `pg_tblspc` pointed.
+    /// Returns the targets of the links in `pg_tblspc`.
     List<Path> tablespaceLinks() {
         return links.entrySet().stream()
                 .filter(link -> link.getKey().startsWith("pg_tblspc/"))
@@ -88,8 +89,8 @@ public record Intent(
                 .toList();
     }
 
-    /// Whether this entry of a tablespace location is covered. Other versions keep theirs beside
-    /// it.
+    /// Whether this entry of a tablespace location is covered. Other major versions have their own
+    /// subdirectories in the same location.
     public boolean coversInTablespace(Path entry) {
         return tablespaces.contains(entry.getParent())
                 && entry.getFileName().toString().startsWith("PG_" + version + "_");

@@ -61,9 +61,10 @@ final class IntentFile {
         Files.deleteIfExists(SideFile.OLD_INTENT.of(data.root()));
     }
 
-    /// Returns when the record is durable. It covers the control file that the directory has now.
+    /// Writes the intent, and returns when it is durable. The intent covers the directory's current
+    /// control file.
     ///
-    /// @throws IOException if no place is writable; the operation must not start then
+    /// @throws IOException if no location is writable; the operation must not start then
     void write(Intent intent) throws IOException {
         Properties p = new Properties();
         p.setProperty("operation", intent.kind().name());
@@ -89,7 +90,7 @@ final class IntentFile {
         methodEnded();
     }
 
-    /// Returns where the record is, or else its usual place.
+    /// Returns the path of the intent file, or its default path if it does not exist.
     Path file() throws IOException {
         for (Path file : places(SideFile.INTENT)) {
             if (RuntimeFiles.isOwn(file)) {
@@ -123,8 +124,9 @@ final class IntentFile {
         }
     }
 
-    /// Notes that a user's method runs, until the next change of the intent. It may replace the
-    /// directory, to which the intent then no longer applies.
+    /// Writes a note that a custom replica or bootstrap method is running, which lasts until the
+    /// intent next changes. The note is needed because the method may replace the directory, and
+    /// the intent does not apply to the new one.
     ///
     /// @param place the [#place] of the directory when the method began
     void methodRuns(String place) throws IOException {
@@ -135,7 +137,7 @@ final class IntentFile {
         delete(places(SideFile.METHOD_NOTE));
     }
 
-    /// Returns where the data directory's path leads, and on a second line its mount point.
+    /// Returns the real path of the data directory, and its mount point on a second line.
     static String place(Path root) {
         return Mounts.target(root) + "\n" + Mounts.of(root).point();
     }
@@ -151,8 +153,9 @@ final class IntentFile {
         }
     }
 
-    /// Returns the file that [#methodRuns] has left; null for none. This member's own data on a
-    /// volume that was mounted late is clearly not that method's result.
+    /// Returns the note that [#methodRuns] has left; null for none. The note is ignored if a volume
+    /// with this member's own data was mounted afterwards, because that data is not the method's
+    /// result.
     @Nullable Path unfinishedMethod() {
         for (Path file : places(SideFile.METHOD_NOTE)) {
             try {
@@ -169,7 +172,8 @@ final class IntentFile {
     private void write(SideFile file, String text) throws IOException {
         SidePlaces places = SidePlaces.of(file, settings.get());
         Path written = places.write(place -> write(place, text));
-        // An earlier record in another place would hide this one. Two places may name one file.
+        // Delete older files in the other locations, which would hide this one. Two locations may
+        // refer to the same file.
         for (Path place : places.all()) {
             if (Files.exists(place) && !Files.isSameFile(place, written)) {
                 delete(List.of(place));
@@ -243,8 +247,10 @@ final class IntentFile {
         return !replaced && stillApplies(intent.kind(), recorded, sameBoot) ? intent : null;
     }
 
-    /// A record without an inode covers the directory that its operation creates, and not one that
-    /// existed elsewhere. A file system without creation times gives the time of the last change.
+    /// Whether the data directory is older than the intent. An intent without an inode was written
+    /// before the directory existed. It covers the directory that its operation creates, but not an
+    /// older one that was moved here. A file system without creation times returns the modification
+    /// time.
     private boolean wasCreatedBefore(FileTime recorded) throws IOException {
         try {
             BasicFileAttributes root = Files.readAttributes(data.root(), BasicFileAttributes.class);
@@ -254,7 +260,8 @@ final class IntentFile {
         }
     }
 
-    /// Data on which a server has since been started is no longer a leftover.
+    /// Whether the intent still describes the data. Data on which a server has since been started
+    /// is no longer a leftover.
     private boolean stillApplies(Intent.Kind kind, FileTime recorded, boolean sameBoot)
             throws IOException {
         Path options = data.file("postmaster.opts");
@@ -277,7 +284,8 @@ final class IntentFile {
                 .collect(Collectors.toSet());
     }
 
-    /// A record does not cover a volume that was mounted later. Those up to 0.4.0 name no mounts.
+    /// Whether a directory is still on the recorded mount point. An intent does not cover a volume
+    /// that was mounted later. Releases up to 0.4.0 recorded no mount points.
     private static boolean isOnSameMount(Properties p, Path directory) {
         String recorded = p.getProperty("mount." + directory, "");
         return recorded.isEmpty() || recorded.equals(Mounts.of(directory).point());

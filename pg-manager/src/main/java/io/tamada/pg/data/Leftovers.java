@@ -19,11 +19,11 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Makes room for a copy. Files that the member's data does not link to may be anyone's, so they
-/// are moved aside and not deleted.
+/// Moves aside the files that are in the way of a clone. Files that the member's data does not link
+/// to may belong to someone else, so they are not deleted.
 record Leftovers(DataDirectory data, Intent intent) {
 
-    /// @param covered whether a record covers the content of the data directory
+    /// @param covered whether a recorded intent covers the content of the data directory
     /// @return the directories to which files were moved
     List<String> moveAside(List<Path> directories, boolean covered) throws IOException {
         List<Path> kept = new ArrayList<>();
@@ -47,7 +47,8 @@ record Leftovers(DataDirectory data, Intent intent) {
     /// @return the directory that has the data now
     List<String> moveClusterAside(Path record) throws IOException {
         Path real = Mounts.target(data.root());
-        // A copy to another volume may fill that, and may end with the container.
+        // Data is not moved to another volume: it might fill that volume, or be lost with the
+        // container.
         if (!hasWritableParent(real) || !Mounts.shareVolume(real, real.resolveSibling("."))) {
             throw new IOException(
                     data.root()
@@ -113,8 +114,8 @@ record Leftovers(DataDirectory data, Intent intent) {
         return Optional.empty();
     }
 
-    /// The parent of a volume's mount point is usually not writable. Its files then go next to the
-    /// data directory.
+    /// Returns the path after which the moved files are named. The parent of a mount point is
+    /// usually not writable, so the files of such a directory go next to the data directory.
     private Path asideName(Path directory) {
         Path root = data.root();
         return hasWritableParent(directory)
@@ -151,7 +152,8 @@ record Leftovers(DataDirectory data, Intent intent) {
         return null;
     }
 
-    /// Another user's server cannot be examined, but its files cannot be moved either.
+    /// Whether a server uses the directory for its data, WAL or a tablespace. Another user's server
+    /// cannot be examined, but its files cannot be moved either.
     private static boolean uses(OsProcess server, FileId directory) throws IOException {
         if (FileId.of(server.directory()) == null) {
             return false;

@@ -25,8 +25,9 @@ final class RewindTraces {
         return hasBegun(data, started) && !isComplete(data, started);
     }
 
-    /// Only the first database is listed, which is usually the small `template1`. The source may
-    /// have dropped it, so one file of each database is examined too.
+    /// Whether `pg_rewind` has changed any file. Only the first database is listed in full, which
+    /// is usually the small `template1`. The source may have dropped it, so one file of each
+    /// database is examined too.
     private static boolean hasBegun(DataDirectory data, FileTime started) throws IOException {
         Path base = data.file("base");
         List<Path> databases =
@@ -48,7 +49,8 @@ final class RewindTraces {
         }
     }
 
-    /// A running rewind may remove the file meanwhile; the time is 0 then.
+    /// Whether a file was modified since the given time. If a running rewind has just removed it,
+    /// its time is 0.
     private static boolean isChanged(Path file, FileTime since) {
         return file.toFile().lastModified() >= since.toMillis();
     }

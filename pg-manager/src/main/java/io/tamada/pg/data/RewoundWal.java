@@ -60,8 +60,8 @@ public final class RewoundWal {
         }
     }
 
-    /// @param history that of `latest`, the source's timeline
-    /// @return the segments that were deleted or cut
+    /// @param history the history of `latest`, which is the source's timeline
+    /// @return the segments that were deleted, or whose end was zeroed
     static List<String> erase(
             DataDirectory data,
             long size,
@@ -106,7 +106,8 @@ public final class RewoundWal {
                 .orElse(0);
     }
 
-    /// Two promotions that did not know of each other can take the same timeline number.
+    /// Whether this segment begins a local timeline that is not the source's timeline with the same
+    /// number. Two independent promotions can choose the same number.
     private static boolean beginsOtherBranch(
             WalSegment segment, Map<Timeline, Lsn> present, Map<Timeline, Lsn> former) {
         Lsn own = former.get(segment.timeline());

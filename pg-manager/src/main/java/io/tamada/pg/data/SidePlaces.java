@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// Chooses where a repair keeps a [SideFile]. That is beside the data directory, unless the parent
 /// directory is read-only, as in many containers, or the volume is full.
 ///
-/// @param all the places at which the file may be, in the order of preference
+/// @param all the possible locations of the file, in order of preference
 public record SidePlaces(DataDirectory data, List<Path> all) {
     private static final System.Logger LOG = System.getLogger(SidePlaces.class.getName());
 
@@ -23,7 +23,7 @@ public record SidePlaces(DataDirectory data, List<Path> all) {
         void write(Path place) throws IOException;
     }
 
-    /// Returns the places beside the data directory, beside the password file and in the home
+    /// Returns the locations beside the data directory, beside the password file and in the home
     /// directory.
     public static SidePlaces of(SideFile file, ServerSettings settings) {
         DataDirectory data = new DataDirectory(settings.dataDir);
@@ -34,8 +34,8 @@ public record SidePlaces(DataDirectory data, List<Path> all) {
                 inHome(file, settings));
     }
 
-    /// Returns the same places for files that cannot be made again. The password file comes last,
-    /// because it is often in `/tmp`, which a reboot may empty.
+    /// Returns the locations for files that cannot be recreated. The password file's directory
+    /// comes last, because it is often `/tmp`, which a reboot may empty.
     static SidePlaces ofIrreplaceable(SideFile file, ServerSettings settings) {
         DataDirectory data = new DataDirectory(settings.dataDir);
         return inOrder(
@@ -45,8 +45,8 @@ public record SidePlaces(DataDirectory data, List<Path> all) {
                 besidePasswordFile(file, settings));
     }
 
-    /// Returns the places for a large file that may stay for weeks. The password file comes last,
-    /// because it is often in `/tmp`.
+    /// Returns the locations for a large file that may be kept for weeks. The password file's
+    /// directory comes last, because it is often `/tmp`.
     public static SidePlaces ofLarge(SideFile file, ServerSettings settings) {
         DataDirectory data = new DataDirectory(settings.dataDir);
         return inOrder(
@@ -72,7 +72,8 @@ public record SidePlaces(DataDirectory data, List<Path> all) {
                 .resolve(file.nameElsewhere(settings.dataDir));
     }
 
-    /// Returns the places that outlast a repair, which empties the data and the WAL directory.
+    /// Returns the locations outside the data directory and the WAL directory, both of which a
+    /// repair empties.
     public List<Path> lasting() {
         List<Path> replaced =
                 List.of(Mounts.target(data.root()), Mounts.target(data.walDirectory()));
@@ -81,9 +82,10 @@ public record SidePlaces(DataDirectory data, List<Path> all) {
                 .toList();
     }
 
-    /// Tries each lasting place, and returns the first at which the writer succeeds.
+    /// Tries each location of [#lasting], and returns the first at which the writer succeeds.
     ///
-    /// @throws IOException with the problem of each place, if there is none
+    /// @throws IOException if the writer fails everywhere; the message has the error of each
+    ///   location
     public Path write(Writer writer) throws IOException {
         List<String> problems = new ArrayList<>();
         for (Path place : lasting()) {

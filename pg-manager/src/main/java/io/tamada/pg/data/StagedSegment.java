@@ -17,7 +17,8 @@ import java.nio.file.StandardOpenOption;
 public final class StagedSegment {
     private static final int BUFFER_BYTES = 1 << 16;
 
-    /// `pg_waldump` reads the header of any segment in the directory.
+    /// The header is always kept, because `pg_waldump` may read the header of any segment in the
+    /// directory.
     private static final int HEADER_BYTES = 40;
 
     /// Writes the segment to a file, and flushes it.
@@ -27,7 +28,8 @@ public final class StagedSegment {
 
     private StagedSegment() {}
 
-    /// The segment counts as archived, because the archive must get the leader's own file or none.
+    /// Installs a segment and marks it as archived, because the archive must get the leader's own
+    /// file or none.
     public static <E extends Exception> void install(Path wal, String name, Content<E> content)
             throws IOException, E {
         Path staged = SideFile.STAGED_SEGMENT.of(wal);
@@ -39,8 +41,9 @@ public final class StagedSegment {
         DurableFiles.move(staged, wal.resolve(name));
     }
 
-    /// Installs a segment's WAL before a position under a name, which may be its own. That is a new
-    /// file, because `restore_command` may have made a link into the archive.
+    /// Installs a copy of a segment in which everything from `end` onwards is zeroed. The name may
+    /// be that of the source segment. A new file is always written, because `restore_command` may
+    /// have made the old one a link into the archive.
     public static void installStart(Path wal, WalSegment source, Lsn end, String name)
             throws IOException {
         long valid = Math.max(end.minus(source.start()), HEADER_BYTES);
@@ -59,7 +62,8 @@ public final class StagedSegment {
 
     private static void erase(Path segment, long from, long size) throws IOException {
         try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-            // A WAL receiver may continue the file, and must not run out of space in a hole.
+            // Write zeros instead of leaving a hole. A WAL receiver may continue this file, and
+            // must not run out of disk space in it.
             ByteBuffer zeros = ByteBuffer.allocate(BUFFER_BYTES);
             for (long at = from; at < size; ) {
                 at += file.write(zeros.clear().limit((int) Math.min(BUFFER_BYTES, size - at)), at);

@@ -43,6 +43,7 @@ public enum ControlledParameter {
     private static final Set<String> NAMES = names(values());
 
     public final String parameter;
+    /// The default value; empty for a parameter that the agent derives from other settings.
     public final String fallback;
     private final Kind kind;
     private final long min;
@@ -78,7 +79,8 @@ public enum ControlledParameter {
         return controlled == null ? null : controlled.fallback;
     }
 
-    /// Returns null for a parameter that is not controlled, and for a fixed one.
+    /// Returns the controlled parameter with this name; null for any other name and for a
+    /// [fixed][#isFixed] parameter.
     public static @Nullable ControlledParameter named(String name) {
         return Arrays.stream(values())
                 .filter(p -> !p.isFixed() && p.parameter.equalsIgnoreCase(name))

@@ -55,8 +55,8 @@ public record Credentials(
         return files;
     }
 
-    /// Returns the login as it is once its certificate is gone. Without the setting, a default file
-    /// would be used.
+    /// Returns a copy whose certificate and key paths lead to missing files. The settings are not
+    /// removed, because libpq would then use its default files.
     public Credentials withoutCertificate() {
         Map<String, String> changed = new LinkedHashMap<>(tls);
         changed.computeIfPresent("sslcert", (_, file) -> file + ".absent");

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The content of a text file of PostgreSQL or libpq, such as `pg_hba.conf`.
 ///
-/// Such a file has no encoding. Its syntax is ASCII, everything else is compared as bytes, and only
-/// a line feed ends a line. The agent's own values are UTF-8, so lines are shown that way, and
-/// other bytes [are garbled][Input#isGarbled] in them. An edit therefore never writes back what it
-/// has read: lines that it does not change keep their bytes.
+/// Such a file has no defined encoding. Its syntax is ASCII, everything else is compared as bytes,
+/// and only a line feed ends a line. Lines are decoded as UTF-8, which the agent uses for its own
+/// values, so other bytes [are garbled][Input#isGarbled]. An edit therefore never writes decoded
+/// text back: unchanged lines keep their original bytes.
 public final class PostgresText {
 
     public static final PostgresText EMPTY = of("");
@@ -66,7 +66,7 @@ public final class PostgresText {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /// Returns the lines without their ends.
+    /// Returns the lines without their line terminators.
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         for (int start = 0; start < bytes.length; start = next(start)) {

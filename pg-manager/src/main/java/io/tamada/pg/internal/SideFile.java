@@ -15,8 +15,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Every file that the agent keeps in or beside a data directory. No other class spells one of
-/// these names, and the manual's table is generated from this list. Users have these files on their
+/// Every file that the agent keeps in or beside a data directory. These names appear in no other
+/// class, and the manual's table is generated from this list. Users have these files on their
 /// disks, so a name never changes.
 public enum SideFile {
     // In the data directory.
@@ -234,24 +234,27 @@ public enum SideFile {
     public enum Place {
         /// In the data directory, where backups include it.
         INSIDE,
-        /// In the data directory for the length of one operation. A copy is ignored.
+        /// In the data directory during one operation. A copy in a clone or a backup is ignored.
         TEMPORARY,
-        /// Next to the data, WAL or tablespace directory, to whose name its own is appended.
+        /// Next to the data, WAL or tablespace directory. Its name is the directory's name with a
+        /// suffix.
         BESIDE,
-        /// The same, for data that the agent has moved away and never deletes.
+        /// Like [#BESIDE], for data that the agent has moved aside and never deletes.
         SET_ASIDE
     }
 
     /// What an operation does to a file.
     public enum Fate {
         KEPT,
-        /// The member gets the file of the source or the backup, or none if that has none.
+        /// The file is replaced by that of the source or the backup, or removed if they have none.
         COPIED,
         WRITTEN,
         REMOVED
     }
 
-    /// @param restore that of a backup, with any tool
+    /// What each operation does to a file.
+    ///
+    /// @param restore the restore of a backup, with any tool
     /// @param upgrade a major upgrade that keeps the member's table files
     public record Fates(Fate cloning, Fate rewind, Fate restore, Fate upgrade) {}
 
@@ -276,7 +279,7 @@ public enum SideFile {
         this.content = content;
     }
 
-    /// Returns the file that an entry of the data directory is; null if it is none of ours.
+    /// Returns the side file with this name in the data directory; null if there is none.
     public static @Nullable SideFile ofEntry(String name) {
         return Stream.of(values())
                 .filter(file -> file.place == INSIDE || file.place == TEMPORARY)
@@ -300,7 +303,8 @@ public enum SideFile {
         return owner;
     }
 
-    /// Returns null for a file that is temporary or set aside, and so concerns no later operation.
+    /// Returns what each operation does to the file; null for a temporary or set-aside file, which
+    /// no later operation affects.
     public @Nullable Fates fates() {
         return fates;
     }
@@ -315,12 +319,12 @@ public enum SideFile {
         return pattern.substring(pattern.indexOf('/') + 1);
     }
 
-    /// The same with the part that varies.
+    /// Returns the file name, with `part` in place of the `*`.
     public String fileName(String part) {
         return fileName().replace("*", part);
     }
 
-    /// Whether a file of this name, without a directory, is such a file.
+    /// Whether a file name, without a directory, matches this file's pattern.
     public boolean hasName(String name) {
         String[] ends = fileName().split("\\*", -1);
         return ends.length == 1
@@ -334,7 +338,7 @@ public enum SideFile {
         return of(directory, "");
     }
 
-    /// The same with the part that varies.
+    /// Like [#of(Path)], with `part` in place of the `*`.
     public Path of(Path directory, String part) {
         return switch (place) {
             case INSIDE, TEMPORARY ->
@@ -344,8 +348,8 @@ public enum SideFile {
         };
     }
 
-    /// Returns its name in a directory that several members may share, for use when there is no
-    /// room beside the data directory.
+    /// Returns a name that is unique to the data directory, for a directory that several members
+    /// may share. It is used when the file cannot be written beside the data directory.
     public String nameElsewhere(Path dataDirectory) {
         byte[] path = dataDirectory.toString().getBytes(StandardCharsets.UTF_8);
         return "tamada-" + UUID.nameUUIDFromBytes(path) + pattern;

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// PostgreSQL's client programs on this host, and what they must be told to log in.
+/// Locates and runs PostgreSQL's client programs, and supplies the settings that their logins need.
 final class Clients {
 
     private final PgInstance instance;

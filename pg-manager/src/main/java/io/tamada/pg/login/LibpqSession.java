@@ -46,7 +46,8 @@ final class LibpqSession implements RemoteSession {
     private final ToolLogin login;
     private int version;
 
-    /// Each statement logs in again, so this grows if the first login was slow.
+    /// The time allowed for each statement's own login. It is extended by the time that the first
+    /// login took.
     private Duration loginTimeout = CONNECT_TIMEOUT;
 
     private LibpqSession(Clients clients, Sql.Target target, ToolLogin login) {
@@ -55,8 +56,9 @@ final class LibpqSession implements RemoteSession {
         this.login = login;
     }
 
-    /// Logs in once. libpq gives no SQLSTATE for a failed login, so it counts as
-    /// [refused][Sql#isLoginRefused] if the server is [available][Sql#requireAvailable].
+    /// Opens a session with a first login. libpq gives no SQLSTATE for a failed login, so a failure
+    /// is treated as [refused][Sql#isLoginRefused] if the server is
+    /// [available][Sql#requireAvailable].
     static LibpqSession open(Clients clients, Sql.Target target) throws SQLException {
         LibpqSession session;
         try {
@@ -119,7 +121,8 @@ final class LibpqSession implements RemoteSession {
     /// @param connectionState the SQLSTATE with which a bad connection is reported
     private String psql(String statement, Duration timeout, String connectionState)
             throws SQLException {
-        // A part of a file exceeds the limit for the output of a command.
+        // The result goes to a file, because a chunk of a server file can exceed the limit for a
+        // command's output.
         Path output = login.directory().resolve("output");
         boolean physical = target.replication() == Sql.Replication.PHYSICAL;
         Command command =
@@ -182,8 +185,9 @@ final class LibpqSession implements RemoteSession {
                 .with("LC_ALL", "C");
     }
 
-    /// `psql` cannot stream. `pg_receivewal` starts at the partial segment that it finds, and
-    /// without a slot it confirms no commit. It can stop at a position since PostgreSQL 11.
+    /// Uses `pg_receivewal`, because `psql` cannot stream WAL. That program starts at the partial
+    /// segment that it finds in its directory, and confirms no commit because it has no slot. Its
+    /// `--endpos` option needs PostgreSQL 11.
     @Override
     public <E extends Exception> boolean copyWal(
             Timeline timeline, Lsn start, long length, long segmentSize, WalStream.Sink<E> sink)
@@ -229,8 +233,9 @@ final class LibpqSession implements RemoteSession {
         }
     }
 
-    /// The program prints no SQLSTATE, and the server's part may be in any language. Its other
-    /// errors about a segment give the path, or a cause after a colon.
+    /// Whether `pg_receivewal` failed because the server has removed the segment. The program
+    /// prints no SQLSTATE, and the server's message may be in any language. Other errors about a
+    /// segment contain its path, or a cause after a colon.
     private static boolean isRemoved(CommandResult result, String segment) {
         return result.err()
                 .lines()

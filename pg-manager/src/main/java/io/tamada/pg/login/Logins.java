@@ -37,7 +37,7 @@ public final class Logins {
         clients = new Clients(instance, runner);
     }
 
-    /// Returns the logins of settings that no manager uses.
+    /// Returns an instance with fixed settings, for use outside a manager.
     public static Logins of(ServerSettings settings) {
         CommandRunner runner = new CommandRunner();
         return new Logins(PgInstance.of(settings, runner), runner);
@@ -57,7 +57,8 @@ public final class Logins {
         return usesSocket(instance.files()::activeHba);
     }
 
-    /// The same under other access rules, which are read only if they matter.
+    /// Whether the agent would prefer the Unix-domain socket with these `pg_hba.conf` lines, which
+    /// are read only if needed.
     public boolean usesSocket(Supplier<List<String>> hba) {
         return settings().useUnixSocket
                 || (settings().superuser.password() == null
@@ -129,7 +130,8 @@ public final class Logins {
     }
 
     public Sql.Target replication(ServerAddress address, Credentials role) {
-        // The server ignores the name. The WAL receiver looks it up in a password file.
+        // The server ignores the database name, but the WAL receiver uses `replication` for its
+        // lookup in the password file.
         return target(address, role, "replication").replicating(Sql.Replication.PHYSICAL);
     }
 
@@ -138,13 +140,13 @@ public final class Logins {
         return target(address, rewindRole(), settings().database).writable();
     }
 
-    /// Logs in to another server wherever libpq can.
+    /// Logs in to another server with the JDBC driver, or with `psql` if the login needs libpq.
     public RemoteSession open(Sql.Target target) throws SQLException {
         return RemoteLogin.open(clients, target);
     }
 
-    /// The same for a step of a rewind or a clone, which waits for the login as long as `pg_rewind`
-    /// and `pg_basebackup` do. The HA cycle must not call this.
+    /// Like [#open], but waits for the login as long as `pg_rewind` and `pg_basebackup` do. It is
+    /// meant for the steps of a rewind or a clone; the HA cycle must not call it.
     public RemoteSession openForRepair(Sql.Target target) throws SQLException {
         return open(target.forRepair());
     }

@@ -7,8 +7,9 @@ import io.tamada.pg.sql.Sql;
 import java.net.UnknownHostException;
 import java.sql.SQLException;
 
-/// Logs in to another server wherever libpq can. The JDBC driver goes first, because it starts no
-/// process, but it lacks some of libpq's methods, variables and files.
+/// Logs in to another server in every setup that libpq supports. The JDBC driver is tried first,
+/// because it starts no process. `psql` is the fallback, because the driver lacks some of libpq's
+/// authentication methods, environment variables and files.
 final class RemoteLogin {
     private RemoteLogin() {}
 
@@ -26,7 +27,8 @@ final class RemoteLogin {
         }
     }
 
-    /// If the server rejects both, the driver has its SQLSTATE.
+    /// Tries `psql` after the driver has failed. If the server rejects both logins, the exception
+    /// gets the driver's SQLSTATE, because libpq reports none.
     private static RemoteSession withLibpq(
             Clients clients, Sql.Target target, SQLException ofDriver) throws SQLException {
         try {
@@ -38,7 +40,8 @@ final class RemoteLogin {
         }
     }
 
-    /// A second attempt would double a timeout, or the count of wrong passwords.
+    /// Whether `psql` would fail in the same way. A second attempt would then only double the
+    /// timeout, or the number of wrong passwords sent.
     private static boolean failsForEveryClient(SQLException e, Sql.Target target) {
         String state = String.valueOf(e.getSQLState());
         return Sql.isUnanswered(e)

@@ -16,8 +16,9 @@ import java.util.Map;
 /// file.
 public final class ToolLogin implements AutoCloseable {
 
-    /// Not the member's name: a base backup with that name would count as the synchronous standby
-    /// and acknowledge commits for data that cannot be promoted yet.
+    /// The `application_name` of a tool. It is not the member's name, because a base backup with
+    /// that name would be taken for the synchronous standby, and would acknowledge commits for data
+    /// that cannot be promoted yet.
     private static final String PROGRAM = "tamada";
 
     private final ScratchDirectory scratch;

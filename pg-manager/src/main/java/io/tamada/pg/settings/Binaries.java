@@ -20,19 +20,20 @@ import org.jspecify.annotations.Nullable;
 /// Locates the PostgreSQL binaries on this host.
 public final class Binaries {
 
+    /// The timeout for a PostgreSQL program that should exit at once.
     public static final Duration QUICK = Duration.ofSeconds(10);
 
-    /// Shared, because each change of the configuration, trial and rehearsal has settings of its
-    /// own.
+    /// The last result of `postgres --version`. It is static, because each configuration change,
+    /// trial and rehearsal has its own settings, and so its own instance.
     private static volatile @Nullable Answer lastAnswer;
 
     private final Supplier<ServerSettings> settings;
     private volatile @Nullable Known known;
 
-    /// The version holds until the settings are replaced.
+    /// A version that is cached until the settings are replaced.
     private record Known(ServerSettings settings, PgVersion version) {}
 
-    /// What a file has answered to `--version`.
+    /// The version that an executable has reported, with the attributes that identify that file.
     private record Answer(Map<String, Object> file, PgVersion version) {}
 
     /// @param settings returns the current settings

@@ -54,9 +54,9 @@ public final class DynamicCopy {
                         DurableFiles.permissionsIn(dataDirectory));
     }
 
-    /// Keeps the copy in a restored backup from being applied. The new cluster may be one for
-    /// testing, which must never get the original's `archive_command`. An empty file remains,
-    /// because it shows that the data was managed.
+    /// Renames the copy in a restored backup, so that it is not applied. The new cluster may be a
+    /// test cluster, which must never get the original's `archive_command`. An empty configuration
+    /// is left in its place, to show that an agent has managed the data.
     public static void setAside(Path dataDirectory) throws IOException {
         Path copy = SideFile.DYNAMIC_COPY.of(dataDirectory);
         if (Files.exists(copy)) {

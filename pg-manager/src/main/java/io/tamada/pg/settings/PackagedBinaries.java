@@ -22,8 +22,9 @@ public record PackagedBinaries(Path root) {
                     "usr/lib/postgresql/%/bin",
                     "usr/pgsql-%/bin", "usr/lib/postgresql%/bin", "usr/libexec/postgresql%");
 
-    /// Returns the directory to use if `bin_dir` is not set: that of the data's version, or without
-    /// data the only one. Returns null if the PATH has the server, or if the choice is not clear.
+    /// Returns the directory to use if `bin_dir` is not set: the one for the data's version or, if
+    /// there is no data, the only one installed. Returns null if the server is on the PATH, or if
+    /// the choice is ambiguous.
     ///
     /// @param server the name of the server's executable
     public @Nullable Path choose(String server, String searchPath, Path dataDirectory) {

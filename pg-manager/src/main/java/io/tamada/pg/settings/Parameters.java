@@ -145,8 +145,8 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
         p.put("port", settings.listen.port());
         p.put("cluster_name", settings.scope);
         if (!version.atLeast(140_000)) {
-            // Without it these versions show no wait events, by which replay and commits are
-            // judged.
+            // Without track_activities these versions show no wait events, which the agent needs to
+            // monitor replay and commits.
             String given = p.put("track_activities", "on");
             if (given != null && !Values.bool(given).orElse(false)) {
                 problems.add(

@@ -136,12 +136,13 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
         return all;
     }
 
-    /// Returns the `restore_command` that a standby is to get; empty if there is none.
+    /// Returns the `restore_command` for a standby; empty if there is none.
     public static String restoreCommand(ServerSettings settings, ClusterSettings cluster) {
         return commands(settings, cluster).getOrDefault("restore_command", "");
     }
 
-    /// Whether a standby deletes from the archive what it has replayed.
+    /// Whether a standby has an `archive_cleanup_command`, which deletes replayed WAL from the
+    /// archive.
     public static boolean cleansArchive(ServerSettings settings) {
         return !configured(settings, false).getOrDefault("archive_cleanup_command", "").isBlank();
     }
@@ -305,7 +306,8 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
             ServerAddress source,
             boolean passfile) {
         ConnInfo info = ConnInfo.to(source, settings.replication, settings.database);
-        // The defaults would override the environment, which a server started by hand also lacks.
+        // Write libpq's environment variables into the string. The defaults below would override
+        // them, and a server that is started by hand does not have them.
         LibpqEnvironment.ofProcess().complete(settings.replication.tls()).forEach(info::put);
         info.withKeepalives()
                 .put("application_name", applicationName(settings, upstream))

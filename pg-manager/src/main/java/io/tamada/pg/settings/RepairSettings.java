@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param useRewind `use_pg_rewind`
 /// @param rewindOptions options of `pg_rewind`
-/// @param keepDivergedWal the directory for diverged WAL, saved before it is discarded; null for
-///   the default places
+/// @param keepDivergedWal the directory in which diverged WAL is saved before it is discarded; null
+///   for the default locations
 public record RepairSettings(
         boolean useRewind,
         ProgramOptions rewindOptions,

@@ -10,7 +10,7 @@ public sealed interface ReplicaMethod {
 
     /// `pg_basebackup`.
     ///
-    /// @param options of the program
+    /// @param options the options of `pg_basebackup`
     record BaseBackupMethod(ProgramOptions options) implements ReplicaMethod {}
 
     /// A custom command.

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A parameter's value as `pg_settings` shows it.
 ///
-/// @param setting in `unit`
+/// @param setting the value, measured in `unit`
 /// @param type `bool`, `integer`, `real`, `enum` or `string`
 public record RunningValue(String setting, @Nullable String unit, String type) {
 

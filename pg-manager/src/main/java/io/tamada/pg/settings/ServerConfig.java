@@ -14,14 +14,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What the user has configured for the server's files in one role. It is tried, held back and
-/// restored by setting: a parameter, [#HBA], [#IDENT], [#HOSTS] or [#CUSTOM_CONF]. What the policy
-/// orders, such as the replication source and the synchronous standbys, is not part of it and is
-/// never held back.
+/// The user's configuration of the server for one role. Each setting is tried, held back and
+/// restored separately; a setting is a parameter, [#HBA], [#IDENT], [#HOSTS] or [#CUSTOM_CONF]. The
+/// values that the policy orders, such as the upstream and the synchronous standbys, are not
+/// included and are never held back.
 ///
-/// @param hba null if the agent leaves the file as it is
-/// @param ident likewise
-/// @param hosts likewise; always null before PostgreSQL 19
+/// @param hba the lines of `pg_hba.conf`; null if the agent does not manage the file
+/// @param ident the lines of `pg_ident.conf`; null if the agent does not manage the file
+/// @param hosts the lines of `pg_hosts.conf`; null if the agent does not manage the file, and
+///   before PostgreSQL 19
 /// @param customConf the file to include; null for the base file
 public record ServerConfig(
         Map<String, String> parameters,
@@ -38,8 +39,9 @@ public record ServerConfig(
 
     private static final Set<String> OTHER_SETTINGS = Set.of(HBA, IDENT, HOSTS, CUSTOM_CONF);
 
-    /// The member publishes its address, so a server with an earlier one would be unreachable. The
-    /// files may show values of the others that the agent chose, not the user.
+    /// The parameters that are never held back. The member publishes its address and port, so a
+    /// server with the previous ones would be unreachable. For the other parameters, the files may
+    /// have values that the agent chose rather than the user.
     private static final Set<String> NEVER_HELD =
             Set.of(
                     "listen_addresses",
@@ -106,7 +108,7 @@ public record ServerConfig(
                 settings.contains(CUSTOM_CONF) ? from.customConf : customConf);
     }
 
-    /// Returns a copy with these parameters.
+    /// Returns a copy in which these parameters are added or replaced.
     public ServerConfig with(Map<String, String> changed) {
         return with(changed.keySet(), withOnly(changed));
     }
@@ -135,7 +137,7 @@ public record ServerConfig(
         return isParameter(setting) ? "postgresql.parameters." : "postgresql.";
     }
 
-    /// The values may contain passwords.
+    /// Lists only the parameter names, because the values may contain passwords.
     @Override
     public String toString() {
         return "ServerConfig" + parameters.keySet();

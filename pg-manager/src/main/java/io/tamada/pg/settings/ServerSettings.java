@@ -50,8 +50,8 @@ public final class ServerSettings {
     /// The password file of the WAL receiver.
     public final Path pgpass;
 
-    /// Patroni's default password file, which all clusters of a user have in common; null unless it
-    /// is a copy of [#pgpass].
+    /// Patroni's default password file, which all clusters of an operating system user share. The
+    /// agent keeps a copy of [#pgpass] there. It is null if no separate copy is kept.
     public final @Nullable Path commonPgpass;
 
     public final @Nullable Path serverLog;
@@ -114,7 +114,7 @@ public final class ServerSettings {
         Path own = home.resolve("tamada-" + member + ".pgpass");
         Path named =
                 passwords == null ? home.resolve("pgpass") : Path.of(passwords).toAbsolutePath();
-        // In a read-only home, only a file that exists can be written.
+        // In a read-only home directory, only an existing file can be written.
         boolean separate = passwords == null && Pgpass.isWritable(own);
         pgpass = separate ? own : named;
         commonPgpass = separate ? named : null;

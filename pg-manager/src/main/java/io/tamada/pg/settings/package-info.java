@@ -1,4 +1,4 @@
-/// The member's PostgreSQL settings as values.
+/// The member's parsed PostgreSQL settings.
 @NullMarked
 package io.tamada.pg.settings;
 

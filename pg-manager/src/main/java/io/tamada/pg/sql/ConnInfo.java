@@ -99,8 +99,8 @@ public final class ConnInfo {
         return this;
     }
 
-    /// Ends the connection when the other host has not responded for 30 s. The kernel's default for
-    /// one that only waits is more than two hours.
+    /// Adds timeouts that end the connection when the other host has not responded for 30 s. With
+    /// the kernel's defaults, an idle connection would wait for more than two hours.
     public ConnInfo withKeepalives() {
         return put("connect_timeout", Long.toString(CONNECT_TIMEOUT.toSeconds()))
                 .put("keepalives_idle", "10")
@@ -109,18 +109,19 @@ public final class ConnInfo {
                 .put("tcp_user_timeout", "30000");
     }
 
-    /// Returns a string without what [#withKeepalives] adds, as Patroni and earlier releases write
-    /// it.
+    /// Returns a connection string without the keys that [#withKeepalives] adds, as Patroni and
+    /// earlier releases write it.
     public static String withoutKeepalives(String text) {
         return filtered(text, KEEPALIVES::contains);
     }
 
-    /// Returns a string without one of its values.
+    /// Returns a connection string without the given key.
     public static String without(String text, String key) {
         return filtered(text, key::equals);
     }
 
-    /// A text that is not a list of pairs, such as a URL, is returned as it is.
+    /// Removes keys from a connection string. A text that is not a list of pairs, such as a URL, is
+    /// returned unchanged.
     private static String filtered(String text, Predicate<String> unwanted) {
         try {
             return parse(text).entrySet().stream()
@@ -132,9 +133,11 @@ public final class ConnInfo {
         }
     }
 
-    /// Parses pairs such as `host=h password='a b'` as libpq does. The last value of a key counts.
+    /// Parses pairs such as `host=h password='a b'` as libpq does. If a key is repeated, its last
+    /// value wins.
     ///
-    /// @throws IllegalArgumentException with the position, but none of the text
+    /// @throws IllegalArgumentException on a syntax error; the message gives the position, but none
+    ///   of the text
     public static Map<String, String> parse(String text) {
         Map<String, String> pairs = new LinkedHashMap<>();
         Matcher pair = PAIR.matcher(text);

@@ -15,8 +15,8 @@ public final class DriverLogin {
 
     private DriverLogin() {}
 
-    /// No restriction from the environment applies to a Unix-domain socket, which crosses no
-    /// network.
+    /// Opens a connection. The security settings in the environment do not apply to a Unix-domain
+    /// socket, which crosses no network.
     ///
     /// @param given the driver's properties, which take precedence over the environment
     public static Connection connect(String url, Properties given) throws SQLException {

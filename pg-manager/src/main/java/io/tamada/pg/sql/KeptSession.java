@@ -70,7 +70,8 @@ public final class KeptSession implements AutoCloseable {
         return call(WAIT, work);
     }
 
-    /// An interrupt ends the wait with an exception and stays set.
+    /// Runs work on the session. An interrupt ends the wait with an exception, and the interrupt
+    /// flag stays set.
     public <T> T call(Duration atMost, Work<T> work) throws SQLException {
         long end = System.nanoTime() + atMost.toNanos();
         try {
@@ -128,8 +129,9 @@ public final class KeptSession implements AutoCloseable {
         return kept.isClosed() || state.startsWith("08") || state.startsWith("57P");
     }
 
-    /// Since PostgreSQL 12 a WAL sender does not count against `max_connections`, and it accepts
-    /// SQL.
+    /// Opens an ordinary connection, or a replication connection if all connection slots are in
+    /// use. Since PostgreSQL 12 a WAL sender does not count against `max_connections`, and it
+    /// accepts SQL.
     private Connection open() throws SQLException {
         usesWalSender = false;
         try {

@@ -6,15 +6,15 @@ import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A refused password. It is not sent again while the refusal stands, because repeated refusals
-/// lock an account under LDAP or a password policy.
+/// A password that the server has refused. It is not sent again while the refusal applies, because
+/// repeated failures lock an account under LDAP or a password policy.
 ///
-/// @param circumstances differs once the password may have been corrected
-/// @param retry null if only other circumstances end the refusal
+/// @param circumstances a value that changes whenever the password may have been corrected
+/// @param retry when to try again anyway; null to wait until `circumstances` changes
 public record PasswordRefusal(Object circumstances, SQLException error, @Nullable Deadline retry) {
 
-    /// The agent cannot see a change in a directory such as LDAP, and a directory that is down
-    /// refuses every password.
+    /// The retry interval after a refusal by a directory service such as LDAP. The agent cannot see
+    /// changes there, and such a service refuses every password while it is down.
     private static final Duration DIRECTORY_RETRY = Duration.ofHours(1);
 
     public static PasswordRefusal of(Object circumstances, SQLException error, TimeSource time) {

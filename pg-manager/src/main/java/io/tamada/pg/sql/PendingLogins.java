@@ -19,11 +19,13 @@ import org.postgresql.util.PSQLState;
 
 /// Keeps logins that have timed out from piling up.
 ///
-/// A backend that waits for a lock during its start has no timeout, and does not notice a closed
-/// socket. It occupies a connection slot all the same. So the login stays open until the server
-/// answers, and the next one of its kind waits for that.
+/// A backend that waits for a lock during its startup has no timeout and does not notice a closed
+/// socket, but it occupies a connection slot. A login that has timed out is therefore kept open
+/// until the server responds. The next login with the same address, database, user and replication
+/// mode waits for it.
 final class PendingLogins {
-    /// A host that is lost never answers. Each further wait for the same server is twice as long.
+    /// How long a login to another host is kept open. A limit is needed, because a failed host
+    /// never responds. It doubles with each further timeout for the same server.
     private static final Duration REMOTE_WAIT = Duration.ofMinutes(1);
 
     private static final int DOUBLINGS_MAX = 10;
@@ -40,10 +42,12 @@ final class PendingLogins {
             @Nullable String user,
             Sql.Replication replication) {}
 
-    /// The logins of one kind that have timed out since the last one that succeeded.
+    /// For each server, database and user, the logins that have timed out since the last one that
+    /// succeeded.
     private final Map<Kind, List<CompletableFuture<Connection>>> overdue = new HashMap<>();
 
-    /// @param beside how many overdue logins of its kind this one does not wait for
+    /// @param beside how many earlier logins of the same kind may still be open without delaying
+    ///   this one
     Connection open(Sql.Target target, Duration timeout, int beside, Login login)
             throws SQLException {
         Kind kind =
@@ -120,7 +124,7 @@ final class PendingLogins {
         overdue.remove(kind);
     }
 
-    /// The login has left no backend behind.
+    /// Forgets a login that has failed without leaving a backend behind.
     @SuppressWarnings("UndefinedEquals") // identity is meant
     private synchronized void forget(Kind kind, CompletableFuture<Connection> attempt) {
         overdue.computeIfPresent(

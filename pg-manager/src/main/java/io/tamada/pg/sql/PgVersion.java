@@ -26,7 +26,8 @@ public record PgVersion(int number) implements Comparable<PgVersion> {
                 first >= 10 ? first * 10000 + second : first * 10000 + second * 100 + third);
     }
 
-    /// 9.6 is 906, 15 is 1500: equal for servers that can share a data directory.
+    /// Returns the major version: 906 for 9.6, and 1500 for 15. Servers with the same major version
+    /// can use the same data directory.
     public int major() {
         return number >= 100_000 ? number / 10_000 * 100 : number / 100;
     }

@@ -23,7 +23,7 @@ public final class Pgpass {
 
     private static final String FIELD = "((?:[^:\\\\]++|\\\\.)*+):";
 
-    /// Host, port, database, user and a password.
+    /// Matches a line with a host, port, database, user and password.
     private static final Pattern ENTRY = Pattern.compile("(?s)(?!#)" + FIELD.repeat(4) + ".");
 
     private Pgpass() {}
@@ -38,7 +38,7 @@ public final class Pgpass {
                         name.equals("*") || name.replaceAll("(?s)\\\\(.)", "$1").equals(user));
     }
 
-    /// Whether a login can be written on one line.
+    /// Whether a role's name and password can be written on one line of a password file.
     public static boolean canHold(Credentials role) {
         String login = role.username() + (role.password() == null ? "" : role.password().reveal());
         return login.chars().noneMatch(c -> c == '\n' || c == '\r' || c == 0);
@@ -99,8 +99,9 @@ public final class Pgpass {
         }
     }
 
-    /// Keeps a copy of a member's file up to date, unless another cluster writes there. Patroni and
-    /// earlier releases replace the whole file, and depend on finding only their own lines.
+    /// Updates the shared copy of a member's password file, unless another cluster has written to
+    /// it. Patroni and earlier releases replace the whole file, and depend on finding only their
+    /// own lines.
     ///
     /// Must be called before the member's file gets these lines.
     public static void updateCopy(Path copy, Path original, String lines) {
@@ -124,8 +125,8 @@ public final class Pgpass {
         }
     }
 
-    /// A full disk has no room for a second file, but the block of this one can be written again. A
-    /// reader that sees half of the change fails to log in once.
+    /// Overwrites the file in place, which works on a full disk that has no room for a temporary
+    /// file. A reader that sees a half-written file fails to log in once.
     private static void overwrite(Path file, String lines) throws IOException {
         byte[] bytes = lines.getBytes(StandardCharsets.UTF_8);
         try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rws")) {

@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PGbytea;
 
-/// A login to another server, by the JDBC driver or by libpq. No state carries over from one call
-/// to the next.
+/// A session on another server, through the JDBC driver or libpq. No session state carries over
+/// from one call to the next.
 public interface RemoteSession extends AutoCloseable {
     /// A row in PostgreSQL's text format. Columns count from 0.
     record Row(List<@Nullable String> values) {
@@ -23,8 +23,9 @@ public interface RemoteSession extends AutoCloseable {
             return Objects.requireNonNullElse(get(column), "");
         }
 
-        /// Decodes a `bytea` that is not NULL. The driver does that four times as fast as
-        /// `HexFormat`, and commits wait for 25 MB of it in a major upgrade.
+        /// Decodes a `bytea` that is not NULL. The driver's decoder is four times as fast as
+        /// `HexFormat`, which matters in a major upgrade, where commits wait while 25 MB are
+        /// decoded.
         public byte[] bytes(int column) throws SQLException {
             String hex = Objects.requireNonNull(get(column));
             return PGbytea.toBytes(hex.getBytes(StandardCharsets.ISO_8859_1));

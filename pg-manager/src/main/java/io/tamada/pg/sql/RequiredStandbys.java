@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// What a value of `synchronous_standby_names` demands.
+/// A parsed value of `synchronous_standby_names`: how many of which standbys must confirm a commit.
 ///
 /// @param names in lower case, as PostgreSQL compares them
 public record RequiredStandbys(int count, List<String> names) {
@@ -35,8 +35,8 @@ public record RequiredStandbys(int count, List<String> names) {
                 hasCount ? Integer.parseInt(counted.group(1)) : Math.min(1, names.size()), names);
     }
 
-    /// Returns the slots of these members. The placeholder of strict mode becomes a slot that does
-    /// not exist, so that whoever waits for it waits as commits do.
+    /// Returns the slot names of these standbys. The placeholder of strict mode becomes a slot that
+    /// does not exist, so that logical consumers are blocked just as commits are.
     public List<String> slots() {
         return names.stream()
                 .filter(name -> !name.isBlank())
@@ -47,7 +47,8 @@ public record RequiredStandbys(int count, List<String> names) {
                 .toList();
     }
 
-    /// Whether this server is a primary with too few of them connected, so that its commits wait.
+    /// Whether the server is a primary whose commits would wait, because too few of these standbys
+    /// are streaming.
     public boolean blockCommits(Connection server) throws SQLException {
         if (count == 0) {
             return false;

@@ -6,7 +6,8 @@ import java.time.Duration;
 /// defaults of the server, the database and the role.
 public final class SessionOptions {
 
-    /// A standby refuses `serializable`.
+    /// The options for all versions. The isolation level is set because a standby refuses
+    /// `serializable`.
     private static final String COMMON =
             " -c default_transaction_isolation=read\\ committed -c default_transaction_read_only=off"
                     + " -c role=none -c lock_timeout=0 -c idle_in_transaction_session_timeout=0 -c exit_on_error=off"
@@ -21,9 +22,9 @@ public final class SessionOptions {
         return "-c statement_timeout=" + statementTimeout.toMillis() + COMMON;
     }
 
-    /// Returns the further options that keep a login trigger from blocking the session. Only a
-    /// superuser may turn triggers off. For the other roles, what a trigger writes does not wait
-    /// for a standby.
+    /// Returns the options that keep a login trigger from blocking the session. Only a superuser
+    /// may turn triggers off. Other roles get `synchronous_commit=local`, so that a trigger's
+    /// writes do not wait for a standby.
     public static String againstTriggers(int version, boolean superuser) {
         if (!superuser || version == 0) {
             return " -c synchronous_commit=local";
@@ -36,8 +37,8 @@ public final class SessionOptions {
         return of(Duration.ZERO) + ofVersion(version, superuser);
     }
 
-    /// Returns the options that depend on the version and the role. A short timeout could end the
-    /// session before its first statement has turned it off.
+    /// Returns the options that depend on the version and the role. The timeouts are turned off at
+    /// login, because a short one could end the session before its first statement.
     ///
     /// @param version `server_version_num`; 0 if it is unknown
     public static String ofVersion(int version, boolean superuser) {

@@ -49,7 +49,7 @@ public final class Sql {
     ///
     /// @param readWriteOnly whether to select, among several hosts, the one that accepts writes
     /// @param statementTimeout zero for none
-    /// @param options those that depend on the version and the role
+    /// @param options the session options that depend on the version and the role
     /// @param isForRepair see [#forRepair]
     public record Target(
             ServerAddress address,
@@ -79,7 +79,7 @@ public final class Sql {
                     true);
         }
 
-        /// Returns how long to wait for the login, given how long other work does.
+        /// Returns the login timeout: that of `pg_rewind` during a repair, otherwise the given one.
         public Duration loginTimeout(Duration usual) {
             return isForRepair ? ConnInfo.CONNECT_TIMEOUT : usual;
         }
@@ -180,8 +180,9 @@ public final class Sql {
         return open(target, new Properties(), 1);
     }
 
-    /// Fails if the server admits nobody now: it does not respond, is starting or stopping, or is
-    /// full. No password is sent, so this cannot lock an account.
+    /// Fails if the server accepts no connections at all: it does not respond, is starting or
+    /// stopping, or has no free connection slot. No password is sent, so this cannot lock an
+    /// account.
     public static void requireAvailable(Target target) throws SQLException {
         Properties p = new Properties();
         p.setProperty("requireAuth", "none");
@@ -261,7 +262,8 @@ public final class Sql {
         }
     }
 
-    /// The version of the server may have been unknown, and earlier ones refuse these as options.
+    /// Turns off the timeouts that newer versions have. The server's version may have been unknown
+    /// before the login, and older versions reject them as connection options.
     private static void disableNewerTimeouts(Connection connection) throws SQLException {
         int major = connection.getMetaData().getDatabaseMajorVersion();
         if (major >= 14) {
@@ -340,7 +342,7 @@ public final class Sql {
         return "57P03".equals(e.getSQLState());
     }
 
-    /// The login has timed out. That has no SQLSTATE of its own.
+    /// Whether the login has timed out. That error has no SQLSTATE of its own.
     public static boolean isLoginTimeout(SQLException e) {
         return GT.tr("Connection attempt timed out.").equals(e.getMessage());
     }
@@ -363,19 +365,19 @@ public final class Sql {
         return isLoginTimeout(e) || (closed && !(e.getCause() instanceof SSLHandshakeException));
     }
 
-    /// All connection slots are in use.
+    /// Whether all connection slots are in use.
     public static boolean isFull(SQLException e) {
         return "53300".equals(e.getSQLState());
     }
 
-    /// The server rejects the login, or asks for a password that is not configured.
+    /// Whether the server has rejected the login, or asked for a password that is not configured.
     public static boolean isLoginRefused(SQLException e) {
         String state = String.valueOf(e.getSQLState());
         return state.startsWith("28") || state.equals("08004");
     }
 
-    /// Whether the password was refused, so that more attempts could lock the account. A
-    /// directory's refusal has no SQLSTATE of its own.
+    /// Whether the password was refused, so that more attempts could lock the account. A refusal by
+    /// LDAP, PAM or RADIUS has no SQLSTATE of its own.
     public static boolean isPasswordRefused(SQLException e) {
         return "28P01".equals(e.getSQLState())
                 || Stream.of("password", "LDAP", "PAM", "RADIUS")

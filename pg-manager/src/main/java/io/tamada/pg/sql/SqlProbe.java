@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// Queries the state of the local server with three short statements in one round trip.
 public final class SqlProbe {
 
-    /// A condition that is cheap enough for every probe. It is true for a default that may weaken
-    /// `synchronous_commit`, and for one that hides the server's value from the agent.
+    /// Whether a role or a database has a setting that may weaken `synchronous_commit`, or that
+    /// hides the server's value from the agent's session. This check is cheap enough for every
+    /// probe.
     private static final String HAS_COMMIT_DEFAULTS =
 """
 EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE 'synchronous_commit=%'
@@ -59,9 +60,13 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
         record Failed(String problem, boolean passwordRejected) implements Result {}
     }
 
-    /// @param timeline of a primary; 0 on a standby
-    /// @param controlTimeline of the latest checkpoint
-    /// @param position flushed WAL of a primary; null on a standby
+    /// The state of the server at one probe.
+    ///
+    /// @param loadedAt the value of `pg_conf_load_time()`
+    /// @param timeline the timeline of a primary; 0 on a standby
+    /// @param controlTimeline the timeline of the latest checkpoint
+    /// @param position the flushed WAL position of a primary; null on a standby
+    /// @param rewindable whether `wal_log_hints` or data checksums are on
     public record Facts(
             int version,
             boolean standby,
@@ -98,7 +103,8 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
     ///
     /// @param standbyNames `synchronous_standby_names`
     /// @param commit `synchronous_commit`
-    /// @param asynchronousDefaults whether a role or a database may have a weaker value of that
+    /// @param asynchronousDefaults whether a role or a database may have a weaker
+    ///   `synchronous_commit`
     public record Synchronous(String standbyNames, String commit, boolean asynchronousDefaults) {}
 
     /// The replication slots, and the settings that affect their consumers.
@@ -108,7 +114,8 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
     /// @param synchronizesSlots `sync_replication_slots`
     /// @param outputPlugins `output_plugin_libraries`; null if the server lacks it, and before
     ///   PostgreSQL 17
-    /// @param outputPluginDefaults whether a role or a database has its own value of that
+    /// @param outputPluginDefaults whether a role or a database has its own
+    ///   `output_plugin_libraries`
     public record Slots(
             Map<String, SlotFacts> byName,
             Set<String> withFailoverOption,
@@ -331,17 +338,18 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
                         RECEIVER_STATUS);
     }
 
-    /// A receiver calls itself `streaming` while it connects. Since the minor releases of late 2026
-    /// it also does while it waits for an upstream that is behind it, as a diverged standby does
-    /// for ever.
+    /// The status of the WAL receiver, corrected to `connecting` where it is not really streaming.
+    /// PostgreSQL reports `streaming` while the receiver connects. Since the minor releases of late
+    /// 2026, it also does so while the receiver waits for an upstream that is behind it, which a
+    /// diverged standby does forever.
     private static final String RECEIVER_STATUS =
 """
 CASE WHEN (SELECT lower(wait_event) FROM pg_stat_get_activity(w.pid) WHERE w.pid IS NOT NULL)
     IN ('libpqwalreceiverconnect', 'walreceiverupstreamcatchup') THEN 'connecting' ELSE w.status END\
 """;
 
-    /// The other three quarters are left for the next HA cycle, or for the consumer after a
-    /// promotion.
+    /// Whether a slot has been idle for a quarter of `idle_replication_slot_timeout`. The other
+    /// three quarters are left for the next HA cycle, or for the consumer after a promotion.
     private static final String EXPIRING =
             "inactive_since < now() - nullif(current_setting('idle_replication_slot_timeout'), '0')::interval / 4";
 

@@ -19,7 +19,8 @@ final class TcpSocket extends Socket {
         super(Proxy.NO_PROXY);
     }
 
-    /// If the JVM has a SOCKS proxy, the driver leaves the name for that to resolve.
+    /// Resolves the host name if necessary. If the JVM has a SOCKS proxy, the driver leaves the
+    /// name unresolved for the proxy.
     @Override
     public void connect(SocketAddress server, int timeoutMillis) throws IOException {
         super.connect(

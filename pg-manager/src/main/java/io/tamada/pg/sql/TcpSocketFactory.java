@@ -20,7 +20,8 @@ public final class TcpSocketFactory extends SocketFactory {
         }
     }
 
-    /// An application server can load the driver in a parent class loader.
+    /// Whether the driver can load this class. It cannot if an application server has loaded the
+    /// driver in a parent class loader.
     private static boolean isVisibleToDriver() {
         Class<?> own = TcpSocketFactory.class;
         try {

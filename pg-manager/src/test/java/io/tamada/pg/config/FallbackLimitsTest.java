@@ -22,7 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What a failed start must not take back.
+/// The settings that a fallback after a failed start must not revert.
 @Tag("integration")
 class FallbackLimitsTest extends ServerFixture {
 

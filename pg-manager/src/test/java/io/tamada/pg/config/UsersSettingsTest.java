@@ -19,7 +19,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What the user has set, or what happens around the server, is neither lost nor published.
+/// The agent does not lose the user's settings and files, and does not reveal their secrets.
 @Tag("integration")
 class UsersSettingsTest extends ServerFixture {
     @Test

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is deleted or moved, and on whose authority. Each new [ServerParts] is a restarted agent.
+/// Which files are deleted or moved aside, with and without a recorded intent. Each new
+/// [ServerParts] simulates a restarted agent.
 class DataReplacementTest {
 
     @TempDir private Path folder;

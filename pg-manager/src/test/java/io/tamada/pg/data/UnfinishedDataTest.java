@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a copy or a deletion leaves that was broken off.
+/// The leftovers of an interrupted clone or deletion.
 class UnfinishedDataTest {
 
     @TempDir Path folder;

@@ -19,7 +19,7 @@ record ConfLine(String name, String value) {
 
     private static final Pattern ESCAPE = Pattern.compile("(?s)''|\\\\(?:([0-7]{1,3})|.)");
 
-    /// Returns null for a comment or an empty line.
+    /// Parses a line. Returns null for a comment or an empty line.
     static @Nullable ConfLine of(String line) {
         Matcher setting = SETTING.matcher(line);
         if (!setting.lookingAt()) {

@@ -37,17 +37,18 @@ public final class ConfigFileWriter {
     /// `include` line, so that an administrator can override it.
     private static final String RETRY_INTERVAL = "wal_retrieve_retry_interval";
 
-    /// Such as `sslpassword=` in a connection string, or in a command `SECRET_KEY=`, `--password`
-    /// or a URL with a password.
+    /// Matches text that may be a secret: `sslpassword=` in a connection string, or `SECRET_KEY=`,
+    /// `--password` or a URL with a password in a command.
     private static final Pattern SECRET =
             Pattern.compile(
                     "(?dim)^[^#\\n]*((pass(word|phrase\\w{0,30})?|secret\\w{0,30}|token|[_-]key) *= *'*[^'\\s]|--pass\\w* |://[^\\s:/@]*:[^\\s/]+@)");
 
-    /// Debian's `psql` reads the parameters as the user who calls it.
+    /// The mode of a file without secrets. It is world-readable, because Debian's `psql` wrapper
+    /// reads the parameters as the calling user.
     private static final Set<PosixFilePermission> PUBLIC =
             PosixFilePermissions.fromString("rw-r--r--");
 
-    /// For a file that may hold a secret.
+    /// The mode of a file that may hold a secret.
     private static final Set<PosixFilePermission> PRIVATE =
             PosixFilePermissions.fromString("rw-r-----");
 
@@ -212,7 +213,8 @@ public final class ConfigFileWriter {
         }
     }
 
-    /// Puts a rule before all others, until [#removeTemporaryRule].
+    /// Adds a rule at the top of `pg_hba.conf`, and its mapping to `pg_ident.conf`, until
+    /// [#removeTemporaryRule] is called.
     public void writeTemporaryRule(PeerRule rule) throws IOException {
         for (String line : rule.mapping()) {
             prependTemporary(files.identInUse(), line);
@@ -224,7 +226,7 @@ public final class ConfigFileWriter {
         rewrite(file, PostgresText.of(line + TEMPORARY + "\n").followedBy(PostgresText.read(file)));
     }
 
-    /// Also removes a rule that a killed agent has left.
+    /// Removes the temporary rule, including one that a killed agent has left.
     public void removeTemporaryRule() throws IOException {
         removeTemporary(files.hbaInUse());
         removeTemporary(files.identInUse());
@@ -245,7 +247,8 @@ public final class ConfigFileWriter {
         }
     }
 
-    /// The file may be the user's, so its mode and any link to it stay.
+    /// Replaces a file's content. The file may be the user's, so its mode and any symbolic link to
+    /// it are preserved.
     private static void rewrite(Path file, PostgresText text) throws IOException {
         DurableFiles.write(file.toRealPath(), text.bytes(), Files.getPosixFilePermissions(file));
     }
@@ -306,15 +309,17 @@ public final class ConfigFileWriter {
                 SideFile.CONFIGURATION_MODES.of(data.root()),
                 SourceFiles.describe(
                         backups().keySet(),
-                        // Only the record of a separate directory is kept current.
+                        // Empty include directories are recorded only for a separate configuration
+                        // directory, because only that record is kept current.
                         base == null || base.startsWith(data.root())
                                 ? List.of()
                                 : InheritedConf.emptyDirectories(base)));
     }
 
-    /// PostgreSQL accepts a file of any size, and a copy needs no parsing.
+    /// Copies a file, even one that is too large for the agent to parse, because PostgreSQL accepts
+    /// any size.
     ///
-    /// @param limit the mode of the file that it stems from
+    /// @param limit the widest mode allowed, which is that of the original file
     private void copy(Path from, Path to, Set<PosixFilePermission> limit) throws IOException {
         try {
             write(to, PostgresText.read(from).bytes(), limit);
@@ -335,7 +340,8 @@ public final class ConfigFileWriter {
         }
     }
 
-    /// Restores the files that a clone or rewind did not copy, and fits the base file to this host.
+    /// Restores the files that a clone or rewind did not copy, and adapts the base file to this
+    /// host.
     public void restoreBackups() throws IOException {
         SourceFiles source = SourceFiles.read(data);
         Set<Path> restored = new HashSet<>();
@@ -381,9 +387,10 @@ public final class ConfigFileWriter {
         return write(file, content, PUBLIC);
     }
 
-    /// A new file obeys the umask, except in the data directory, where PostgreSQL's files do not.
+    /// Writes a file. The umask applies to a new file, except in the data directory, where
+    /// PostgreSQL ignores it too.
     ///
-    /// @param limit the mode of the file that it stems from
+    /// @param limit the widest mode allowed, which is that of the original file
     private boolean write(Path file, byte[] content, Set<PosixFilePermission> limit)
             throws IOException {
         Set<PosixFilePermission> mode = DurableFiles.within(permissions(file, content), limit);

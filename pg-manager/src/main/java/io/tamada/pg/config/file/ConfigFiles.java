@@ -178,7 +178,7 @@ public final class ConfigFiles {
                 baseConf().getFileName().toString().equals(included) ? null : included);
     }
 
-    /// Returns the lines of the file of access rules that the server reads.
+    /// Returns the lines of the `hba_file` that the server reads.
     public List<String> activeHba() {
         return accessLines(hbaInUse());
     }
@@ -196,7 +196,7 @@ public final class ConfigFiles {
         return configured == null ? byDefault : Path.of(configured);
     }
 
-    /// Returns the entries that the server would have with this configuration.
+    /// Returns the lines that `pg_hba.conf` would have with this configuration.
     public List<String> effectiveHba(ServerConfig config) {
         Path file = Path.of(config.parameters().getOrDefault("hba_file", hba().toString()));
         return config.hba() == null || !file.equals(hba())
@@ -218,8 +218,9 @@ public final class ConfigFiles {
                 : lines.subList(1, lines.size());
     }
 
-    /// PostgreSQL reads a file that is too large for the agent, so its entries are unknown, like
-    /// those of an included file, and not absent.
+    /// Reads a file of access rules. If the file is too large for the agent, PostgreSQL still reads
+    /// it. It is then returned as an `include` line, so that its entries are treated as unknown
+    /// rather than absent.
     private static List<String> accessLines(Path file) {
         try {
             return PostgresText.read(file).lines();

@@ -9,14 +9,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// The setting with which a standby refuses logical consumers.
+/// Makes a standby refuse logical decoding, by setting `output_plugin_libraries` to an empty list.
 ///
-/// It is in `standby.signal`, which `postgresql.conf` then includes. PostgreSQL ignores the content
-/// of that file, and deletes it at any promotion. So the setting is never read for a primary, also
-/// not after a promotion by hand, or the restore of a backup.
+/// The setting is stored in `standby.signal`, which `postgresql.conf` then includes. PostgreSQL
+/// otherwise ignores the content of that file, and deletes it at every promotion. So a primary
+/// never reads the setting, not even after a manual promotion or the restore of a backup.
 public final class DecodingGate {
 
-    /// PostgreSQL has it since 17.11 and 18.6. It does not apply to the advance of a slot.
+    /// PostgreSQL has this parameter since 17.11 and 18.6. It does not prevent advancing a slot.
     public static final String PARAMETER = "output_plugin_libraries";
 
     private static final String FILE = "standby.signal";
@@ -36,6 +36,7 @@ public final class DecodingGate {
         this.data = data;
     }
 
+    /// Whether `standby.signal` contains the setting that blocks logical decoding.
     public boolean isClosed() throws IOException {
         try {
             return data.file(FILE).toFile().length() > 0
@@ -45,12 +46,14 @@ public final class DecodingGate {
         }
     }
 
-    /// The server must be stopped, and is marked as a standby.
+    /// Blocks logical decoding, and thereby marks the server as a standby. The server must be
+    /// stopped.
     public void close() throws IOException {
         DurableFiles.write(data.file(FILE), CLOSED, DurableFiles.permissionsIn(data.root()));
     }
 
-    /// Never creates the file, because the server may have been promoted just now.
+    /// Allows logical decoding again by emptying `standby.signal`. Never creates that file, because
+    /// the server may just have been promoted.
     public void open() throws IOException {
         if (!isClosed()) {
             return;
@@ -58,11 +61,11 @@ public final class DecodingGate {
         try (FileChannel file = FileChannel.open(data.file(FILE), StandardOpenOption.WRITE)) {
             file.truncate(0).force(true);
         } catch (NoSuchFileException _) {
-            // The promotion has opened it.
+            // A promotion has deleted the file, and the setting with it.
         }
     }
 
-    /// Returns the line for the `postgresql.conf` in this directory.
+    /// Returns the line that includes the setting, for the `postgresql.conf` in this directory.
     String inclusion(Path configDir) {
         return "include_if_exists "
                 + ConfigFiles.quoted(

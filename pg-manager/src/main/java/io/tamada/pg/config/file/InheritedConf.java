@@ -8,8 +8,8 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Fits another member's `postgresql.base.conf` to this host. No setting is dropped: a path that
-/// this host lacks fails the start, and PostgreSQL's error names it.
+/// Adapts another member's `postgresql.base.conf` to this host. No setting is dropped: if a path
+/// does not exist on this host, the start fails and PostgreSQL's error names the path.
 record InheritedConf(Path configDirectory, Path dataDirectory, SourceFiles source) {
     private static final System.Logger LOG = System.getLogger(InheritedConf.class.getName());
 
@@ -32,7 +32,8 @@ record InheritedConf(Path configDirectory, Path dataDirectory, SourceFiles sourc
         }
     }
 
-    /// Returns a line of the file as it must be here.
+    /// Returns a line adapted to this host. Also creates an `include_dir` that was empty on the
+    /// source.
     String fitted(String line) {
         ConfLine setting = ConfLine.of(line);
         if (setting == null) {

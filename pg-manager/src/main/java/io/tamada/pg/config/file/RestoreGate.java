@@ -11,24 +11,28 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The script through which a standby runs its `restore_command`, and the setting that calls it.
+/// Installs the script through which a standby runs its `restore_command`, and builds the value of
+/// the setting that calls it.
 ///
-/// PostgreSQL chooses a timeline and ends a recovery on the command's answers, and neither can be
-/// undone. So the script always runs the command; its head lists how the result can differ.
+/// PostgreSQL chooses a timeline and ends recovery based on the command's results, and neither can
+/// be undone. The script therefore always runs the command. The comment at the top of the script
+/// lists how its result can differ from the command's.
 ///
-/// Backups copy the setting, and `pg_rewind` runs it in any directory with an absolute `%p`. It
-/// therefore names no directory, and runs the command by itself where there is no script.
+/// Backups copy the setting, and `pg_rewind` runs it in an arbitrary directory with an absolute
+/// `%p`. The setting therefore names no directory, and runs the command directly if the script is
+/// missing.
 public final class RestoreGate {
 
     public static final String SETTING = "restore_command";
 
     public static final String SCRIPT = SideFile.RESTORE_SCRIPT.fileName();
 
-    /// The working directory of `pg_rewind` may hold other users' files, hence `-O`.
+    /// Runs the script only if the current user owns it (`test -O`), because the working directory
+    /// of `pg_rewind` may hold other users' files.
     private static final String CALL =
             "; test -O %1$s && exec /bin/sh %1$s \"$@\"; exec /bin/sh -c \"$3\"".formatted(SCRIPT);
 
-    /// The second form is in the configuration files that 0.6.0 has written.
+    /// Matches a wrapped command. The second alternative is the form that release 0.6.0 wrote.
     private static final Pattern WRAPPED =
             Pattern.compile(
                     "set -- %f .%p. '(.*)'"
@@ -38,10 +42,11 @@ public final class RestoreGate {
                             + "' %f %p '(.*)'",
                     Pattern.DOTALL);
 
-    // What interrupts the single quotes around the command.
+    // The escape sequences, which close and reopen the single quotes around the command.
     private static final String QUOTE = "'\\''";
 
-    /// `pg_rewind` reads one line of the setting. The third character of `IFS` is a newline.
+    /// A newline without a literal line break, because `pg_rewind` reads only one line of the
+    /// setting. The third character of `IFS` is a newline.
     private static final String NEWLINE = "'\"${IFS#??}\"'";
 
     private static final String DOUBLE_QUOTED_PATH = "'\"%p\"'";
@@ -81,8 +86,9 @@ public final class RestoreGate {
                 : wrapped;
     }
 
-    /// PostgreSQL puts the path into the text before a shell reads it. Each `%p` therefore gets the
-    /// kind of quotes that the user gave it, which suits every path that the bare command can take.
+    /// Quotes a command for the shell. PostgreSQL substitutes `%p` before the shell parses the
+    /// text. Each `%p` therefore keeps the kind of quotes that the user gave it, so every path that
+    /// works with the plain command also works with the wrapped one.
     private static String quoted(String command) {
         StringBuilder text = new StringBuilder("'");
         char open = 0;
@@ -138,7 +144,8 @@ public final class RestoreGate {
         }
     }
 
-    /// Replaces the script of another release, which a running server goes on calling.
+    /// Updates the script if it exists. A running server may still be calling the script of another
+    /// release.
     public void update() throws IOException {
         if (Files.exists(data.file(SCRIPT))) {
             install();

@@ -18,11 +18,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// What the copies of the configuration files do not show of their originals. It travels with them
-/// in the data directory.
+/// Metadata about a member's configuration files that their copies do not preserve: the file modes,
+/// and which `include_dir` directories are empty. It is stored with the copies in the data
+/// directory, so a clone gets it too.
 record SourceFiles(ConfigDocument record) {
 
-    /// Returns the content of the file.
+    /// Returns the metadata as JSON.
     ///
     /// @param empty the values of `include_dir` that add no file
     static String describe(Collection<Path> originals, List<String> empty) throws IOException {
@@ -37,7 +38,7 @@ record SourceFiles(ConfigDocument record) {
         return Json.compact(new TreeMap<>(Map.of("modes", modes, "empty", empty)));
     }
 
-    /// Nothing is known of a source that runs Patroni or an earlier release.
+    /// Reads the metadata. It is empty if the source runs Patroni or an earlier release.
     static SourceFiles read(DataDirectory data) {
         try {
             return new SourceFiles(

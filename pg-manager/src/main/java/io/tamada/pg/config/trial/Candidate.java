@@ -17,8 +17,8 @@ import java.util.TreeMap;
 /// A configuration that the user wants, before any trial.
 ///
 /// @param problems messages about values that were already changed or ignored
-/// @param unusable the cluster-wide parameters that have their default because their value, given
-///   here, is invalid
+/// @param unusable the invalid values of cluster-wide parameters, by name; `config` has the
+///   defaults instead
 /// @param commands the recovery settings that a [CommandTrial] tries
 record Candidate(
         ServerConfig config,

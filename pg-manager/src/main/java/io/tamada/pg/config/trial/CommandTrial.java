@@ -15,16 +15,17 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Finds the recovery commands whose program the shell cannot run. PostgreSQL ends recovery with
-/// `FATAL` on that, so no standby would start, and no member after a restart.
+/// Finds the recovery commands whose program the shell cannot run. PostgreSQL then ends recovery
+/// with a `FATAL` error, so no standby would start, and neither would any member after a restart.
 final class CommandTrial {
 
     private static final String RESTORE = "restore_command";
 
-    /// The shell reports a missing program at once. A slow archive is no objection.
+    /// A short timeout is enough, because the shell reports a missing program at once. A command
+    /// that times out on a slow archive is accepted.
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /// No archive has a history file for the first timeline.
+    /// The file that the trial requests. No archive has a history file for the first timeline.
     private static final String ABSENT = "00000001.history";
 
     private static final Set<Integer> CANNOT_RUN = Set.of(126, 127);
@@ -50,7 +51,8 @@ final class CommandTrial {
         return found;
     }
 
-    /// Only `restore_command` can be run without an effect.
+    /// Whether the shell cannot run a command. Only `restore_command` is actually run, because the
+    /// others may have side effects.
     private static boolean cannotRun(DataDirectory data, String name, String command)
             throws InterruptedException {
         if (!name.equals(RESTORE)) {

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which part of a candidate may be installed. It changes nothing, and takes a few runs of
-/// `postgres`.
+/// Decides which changes of a candidate configuration may be installed. It runs `postgres` a few
+/// times, and changes nothing.
 ///
 /// A change is rejected only if the last good configuration does not fail in the same way. So a
 /// trial that cannot work on this host rejects nothing.
@@ -41,7 +41,8 @@ final class ConfigTrial {
     private final Map<ServerConfig, TrialOutcome> outcomes = new HashMap<>();
     private final Map<ServerConfig, Optional<String>> logins = new HashMap<>();
 
-    /// @param lastGood null if there is nothing to keep instead of a change
+    /// @param lastGood the configuration whose values replace rejected changes; null if there is
+    ///   none
     /// @param members returns the hosts of the other members
     ConfigTrial(
             ServerSettings settings,
@@ -99,7 +100,8 @@ final class ConfigTrial {
         return new Verdict(valid, accepted, corrections, rejections, warnings, outcome, commands);
     }
 
-    /// An invalid value is replaced by the last good one, if there is one.
+    /// Returns the candidate's configuration, with each invalid value replaced by the last good one
+    /// if there is one.
     private ServerConfig withValidValues(Candidate candidate, List<String> corrections)
             throws InterruptedException {
         Map<String, String> good = lastGood == null ? Map.of() : lastGood.parameters();
@@ -162,8 +164,9 @@ final class ConfigTrial {
                 agentHost(config));
     }
 
-    /// Follows from the settings alone: the verdict must be the same whether the server runs or
-    /// not.
+    /// Returns the host or socket directory through which the agent would connect. It is derived
+    /// from the settings alone, because the trial's result must not depend on whether the server is
+    /// running.
     private String agentHost(ServerConfig config) {
         String sockets = config.parameters().getOrDefault(SOCKETS, "/").strip();
         return Logins.of(settings).usesSocket(() -> files.effectiveHba(config))
@@ -175,7 +178,8 @@ final class ConfigTrial {
     private TrialOutcome outcome(ServerConfig config) throws InterruptedException {
         TrialOutcome outcome = outcomes.get(config);
         if (outcome == null) {
-            // Only the two sides of a change of access are checked for a lock-out.
+            // The TLS state is needed only for the lock-out check, which compares the last good
+            // configuration with one that changes access.
             boolean asksTls =
                     lastGood == null || config.equals(lastGood) || changesAccess(config, lastGood);
             outcome = TrialStart.run(settings, binaries.version(runner), config, asksTls);

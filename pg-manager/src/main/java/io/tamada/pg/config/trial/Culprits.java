@@ -19,7 +19,8 @@ final class Culprits {
         @Nullable String without(Set<String> changes) throws InterruptedException;
     }
 
-    /// The limit for each kind of search. Changes that neither has reached are rejected.
+    /// The maximum number of trials in each of the two searches. Changes that neither search has
+    /// reached are rejected.
     private static final int TRIALS_MAX = 200;
 
     private Culprits() {}
@@ -59,8 +60,8 @@ final class Culprits {
         return found;
     }
 
-    /// Several changes fail alike, so that leaving out one shows nothing. Admits them one by one
-    /// instead.
+    /// Finds the failing changes by adding the suspects back one at a time. This is needed when
+    /// several changes fail with the same error, so that leaving out just one makes no difference.
     private static Set<String> necessary(Set<String> suspects, Set<String> out, Trial trial)
             throws InterruptedException {
         Set<String> held = new TreeSet<>(suspects);
@@ -75,7 +76,8 @@ final class Culprits {
         return held;
     }
 
-    /// A certificate and its key work only together, so the TLS parameters are one unit.
+    /// Groups the settings that must be tried together. A certificate works only with its key, so
+    /// the TLS parameters form one group.
     private static List<Set<String>> units(Set<String> settings) {
         Map<String, Set<String>> units = new TreeMap<>();
         settings.forEach(name ->

@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Checks what a [TrialStart] must keep away from: the server's directories and replication slots.
+/// Checks what a [TrialStart] cannot, because it is isolated from the real server: the socket and
+/// log directories, and the number of replication slots.
 final class HostLimits {
 
     private HostLimits() {}
@@ -42,7 +43,8 @@ final class HostLimits {
                 : null;
     }
 
-    /// The agent creates a socket directory with its parents.
+    /// Whether a directory is writable or can be created with its parents, as the agent does for a
+    /// socket directory.
     private static boolean mayCreateFilesIn(Path directory) {
         Path parent = directory.getParent();
         return (Files.exists(directory) || parent == null)
@@ -50,7 +52,8 @@ final class HostLimits {
                 : mayCreateFilesIn(parent);
     }
 
-    /// PostgreSQL creates the log directory without its parents.
+    /// Whether a log directory is writable or can be created. PostgreSQL does not create its
+    /// parents.
     private static boolean mayCreateLog(Path directory) {
         Path parent = directory.getParent();
         return (parent == null || Files.exists(parent)) && mayCreateFilesIn(directory);

@@ -12,7 +12,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the connections that new access rules refuse although the previous rules allowed them. A
-/// connection that neither seems to allow is ignored: it may come from a translated address.
+/// connection that neither set of rules seems to allow is ignored, because it may come from a
+/// translated address (NAT).
 ///
 /// @param total why the agent or all replication would be locked out; null if neither would
 /// @param partial the other connections that would be locked out
@@ -99,7 +100,7 @@ record LockOuts(@Nullable String total, List<String> partial) {
                         refusal);
     }
 
-    /// Returns null unless the login is certain to fail.
+    /// Returns why a login is certain to fail; null if it may succeed.
     private static @Nullable String refusal(Rules rules, Login login) {
         Credentials role = login.role();
         String user = role.usernameOrSystemUser();

@@ -26,8 +26,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Logs in to a temporary, empty cluster with the libraries that every session loads. A library can
-/// exist and still end the session, or crash it, so it is not tried on the real server.
+/// Tests `session_preload_libraries` and `local_preload_libraries` by logging in to a temporary,
+/// empty cluster. A library can exist and still end or crash the session, so it is not tested on
+/// the real server.
 final class LoginTrial {
 
     static final List<String> NAMES =
@@ -37,12 +38,13 @@ final class LoginTrial {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(20);
 
-    /// Stops the server when its standard input is closed, so also if the agent is killed.
+    /// A shell wrapper that stops the server when its standard input is closed, which also happens
+    /// if the agent is killed.
     private static final String SUPERVISOR = "exec 3<&0; (read _ <&3; kill -QUIT $$) & exec \"$@\"";
 
     private LoginTrial() {}
 
-    /// @return why the login fails; null if it succeeds, or if the trial cannot tell
+    /// @return why the login fails; null if it succeeds, or if the trial is inconclusive
     static @Nullable String failure(ServerSettings settings, ServerConfig config)
             throws InterruptedException {
         if (NAMES.stream().allMatch(name -> config.parameters().getOrDefault(name, "").isBlank())) {
@@ -89,7 +91,8 @@ final class LoginTrial {
         }
     }
 
-    /// A session's library may depend on a shared one, and on its own parameters.
+    /// Writes the temporary cluster's configuration. It includes `shared_preload_libraries` and the
+    /// parameters of extensions, because a session's library may depend on them.
     private static void writeConf(
             ServerSettings settings, Binaries binaries, ServerConfig config, Path directory)
             throws IOException, InterruptedException {
@@ -147,7 +150,8 @@ final class LoginTrial {
         }
     }
 
-    /// The first login, without the libraries, shows that they are the cause if the second fails.
+    /// Logs in twice, first without the libraries and then with them. If only the second login
+    /// fails, the libraries are the cause.
     private static @Nullable String login(Sql.Target target, ServerConfig config, Process server)
             throws SQLException, InterruptedException {
         try (Connection first = awaitLogin(target, server)) {

@@ -27,8 +27,8 @@ final class ParameterTrial {
 
     private static final System.Logger LOG = System.getLogger(ParameterTrial.class.getName());
 
-    /// The server reports all unknown names first, then all invalid values. The other rounds are
-    /// spare.
+    /// Two rounds are normally enough: the server reports all unknown names first, and then all
+    /// invalid values.
     private static final int ROUNDS_MAX = 5;
 
     /// These affect the format of the server's error messages, so they are written last.

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What a [TrialStart] has shown.
+/// The result of a [TrialStart].
 public sealed interface TrialOutcome {
 
     /// @param warnings what PostgreSQL accepted with a warning, such as an invalid value for a
@@ -16,19 +16,20 @@ public sealed interface TrialOutcome {
 
     record Failed(String reason) implements TrialOutcome {
 
-        /// Numbers are ignored, because sizes and keys vary from run to run.
+        /// Whether another outcome is the same failure. Numbers are ignored, because sizes and keys
+        /// vary from run to run.
         boolean isLike(TrialOutcome other) {
             return other instanceof Failed(String that)
                     && reason.replaceAll("\\d+", "").equals(that.replaceAll("\\d+", ""));
         }
     }
 
-    /// The trial says nothing about the configuration.
+    /// The trial could not run, so nothing is known about the configuration.
     record NotRun(String problem) implements TrialOutcome {}
 
     Pattern LINE = Pattern.compile("([A-Z]+): +(.*)");
 
-    /// The host lacks a resource that even the smallest server needs.
+    /// Matches the errors of a host that lacks a resource which even the smallest server needs.
     Pattern NO_RESOURCES =
             Pattern.compile(
                     "could not (create|map|open|resize) (anonymous )?(shared memory|semaphore)"
@@ -66,7 +67,8 @@ public sealed interface TrialOutcome {
                         messages.stream().anyMatch(m -> m.startsWith(noTls)));
     }
 
-    /// Errors in configuration files have the severity `LOG`, and some errors have none.
+    /// Whether a message reports an error. Errors in configuration files have the severity `LOG`,
+    /// and some errors have no severity.
     private static boolean isComplaint(String message) {
         if (message.startsWith("LOG:")) {
             return message.startsWith("LOG: invalid")

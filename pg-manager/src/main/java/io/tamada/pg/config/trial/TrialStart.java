@@ -29,14 +29,15 @@ import org.jspecify.annotations.Nullable;
 /// data and no WAL.
 ///
 /// The postmaster checks the parameters together, and loads the certificates, the libraries and the
-/// access rules. Then its startup process misses the WAL directory, and it exits. No other way
-/// covers this on all versions: `postgres -C` stops before these steps, single-user mode skips the
-/// certificates and access rules, and the views `pg_file_settings` and `pg_hba_file_rules` show
-/// only files that are already installed.
+/// access rules. Its startup process then fails to find the WAL directory, and it exits. No other
+/// method covers this on all versions: `postgres -C` stops before these steps, single-user mode
+/// skips the certificates and access rules, and the views `pg_file_settings` and
+/// `pg_hba_file_rules` show only files that are already installed.
 final class TrialStart {
 
-    /// These keep the trial away from the running server's addresses, files, log and memory. The
-    /// values that they hide are validated by [ParameterTrial]. No background worker can start.
+    /// Options that isolate the trial from the running server's addresses, files, log and memory,
+    /// and prevent background workers from starting. [ParameterTrial] validates the values that
+    /// they override.
     private static final List<String> ISOLATION =
             List.of(
                     "listen_addresses=",
@@ -59,7 +60,7 @@ final class TrialStart {
                     "max_pred_locks_per_transaction=10",
                     "track_activity_query_size=100");
 
-    /// Each of these processes or slots takes shared memory.
+    /// Upper limits during the trial, because each process or slot takes shared memory.
     private static final Map<String, Integer> LIMITS =
             Map.of(
                     "max_connections",
@@ -94,7 +95,8 @@ final class TrialStart {
     private final PgVersion version;
     private final Path directory;
 
-    /// Not the server's runner, whose commands count as the progress of a task.
+    /// A separate runner, because a command on the server's runner is taken as progress of the
+    /// current task.
     private final CommandRunner runner = new CommandRunner();
 
     private TrialStart(ServerSettings settings, PgVersion version, Path directory) {
@@ -106,8 +108,8 @@ final class TrialStart {
         files = new ConfigFiles(() -> settings, data);
     }
 
-    /// @param version that of the binaries, even if the data has another
-    /// @param asksTls whether to spend another run on [TrialOutcome.Passed#tlsOff]
+    /// @param version the version of the binaries, even if the data has another
+    /// @param asksTls whether to run `postgres` once more to determine [TrialOutcome.Passed#tlsOff]
     static TrialOutcome run(
             ServerSettings settings, PgVersion version, ServerConfig config, boolean asksTls)
             throws InterruptedException {
@@ -155,7 +157,8 @@ final class TrialStart {
         TrialOutcome outcome = start(options, ident);
         String perSession = sessionLibraries(config);
         if (outcome instanceof TrialOutcome.Passed && !perSession.isEmpty()) {
-            // A missing one does not prevent the start, but every login.
+            // A missing session library does not prevent the start, but makes every login fail.
+            // Preloading it shows whether it exists.
             options.add("shared_preload_libraries=" + perSession);
             if (start(options, ident) instanceof TrialOutcome.Failed failed
                     && failed.reason().startsWith("could not access file")) {
@@ -196,7 +199,8 @@ final class TrialStart {
                 : TrialOutcome.parse(result.err(), result.exitCode(), ident.toString());
     }
 
-    /// `bin_dir` may be relative to the agent's working directory.
+    /// Returns a program's path, made absolute because `bin_dir` may be relative to the agent's
+    /// working directory.
     private String program(String name) {
         String path = binaries.path(name);
         return path.contains("/") ? Path.of(path).toAbsolutePath().toString() : path;
@@ -234,7 +238,8 @@ final class TrialStart {
         }
     }
 
-    /// `pg_resetwal` fills an empty control file with the defaults of its build.
+    /// Creates a control file with `pg_resetwal`, which fills an empty one with the defaults of its
+    /// build.
     private void createControlFile() throws IOException, InterruptedException {
         boolean modern = version.atLeast(100_000);
         Path wal = directory.resolve(modern ? "pg_wal" : "pg_xlog");
@@ -276,7 +281,7 @@ final class TrialStart {
             return real;
         }
         Path file = directory.resolve("conf").resolve(own.getFileName());
-        // It is a link to the real file.
+        // Remove the symbolic link first, so that the real file is not overwritten.
         Files.deleteIfExists(file);
         return Files.writeString(file, lines == null ? "" : String.join("\n", lines) + "\n");
     }

@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tries the wanted configuration on a thread of its own, for all roles at once, so that neither
-/// the engine nor a promotion waits for it.
+/// Runs the trials of the wanted configuration on a background thread, for all roles at once, so
+/// that neither the engine nor a promotion waits for them.
 public final class Trials implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Trials.class.getName());
@@ -38,36 +38,38 @@ public final class Trials implements AutoCloseable {
     private static final Duration RETRY_MIN = Duration.ofSeconds(4);
     private static final Duration RETRY_MAX = Duration.ofMinutes(1);
 
-    /// How long a check that has passed stands for the trial of the change that follows it.
+    /// How long the result of a successful [#check] is reused as the trial of the same change.
     private static final Duration CHECK_HOLDS = Duration.ofSeconds(2);
 
-    /// Everything in the settings that a verdict depends on.
+    /// The input of a trial: everything in the settings that its result depends on.
     private record Question(
             Map<MemberRole, Candidate> candidates, String program, boolean trialStart) {}
 
     private record Request(ServerSettings settings, ClusterSettings cluster, Question question) {}
 
-    /// @param delay the time until the trial is repeated, unless all verdicts are final
+    /// The result of a trial for all roles.
+    ///
+    /// @param delay the time until the trial is repeated, unless it has passed entirely
     private record Answer(
             Question question,
             Map<MemberRole, Verdict> verdicts,
             Duration delay,
             Deadline repeat) {}
 
-    /// @param inForce what the settings were compared with
+    /// @param inForce the configuration with which the settings were compared
     private record PassedCheck(
             Question question,
             @Nullable ServerConfig inForce,
             Map<MemberRole, Verdict> verdicts,
             Deadline end) {}
 
-    /// Receives the end of each trial.
+    /// Is notified when a trial has ended.
     public interface Listener {
         /// @param installs whether the files may have to change
         void decided(boolean installs) throws InterruptedException;
     }
 
-    /// Tells what stays in force instead of a rejected change.
+    /// Supplies the configuration whose values are kept when a change is rejected.
     public interface InForce {
         /// @return null if there is nothing to keep
         @Nullable ServerConfig get() throws InterruptedException;
@@ -83,10 +85,12 @@ public final class Trials implements AutoCloseable {
     private @Nullable Answer answer;
     private volatile @Nullable PassedCheck passedCheck;
 
-    /// The number of trials that were requested, and the last request that has an answer.
+    /// The number of trials that have been requested.
     private long requested;
 
+    /// The number of the last request that has a result.
     private long answered;
+    /// Whether any trial start has passed, which shows that trials work on this host.
     private boolean hasPassed;
 
     public Trials(Background background, PgInstance instance, InForce inForce, Listener listener) {
@@ -102,7 +106,7 @@ public final class Trials implements AutoCloseable {
 
     /// Starts a trial unless the current settings have had one.
     ///
-    /// @return true if their verdict is there; otherwise the listener is called when it is
+    /// @return true if their result is available; otherwise the listener is called when it is
     public boolean submit(ClusterSettings cluster) throws InterruptedException {
         ServerSettings settings = instance.settings();
         Question question = question(settings, instance.programs().version(), cluster);
@@ -156,7 +160,7 @@ public final class Trials implements AutoCloseable {
                 && !answer.verdicts().values().stream().allMatch(Verdict::isFinal);
     }
 
-    /// Waits for the verdict of the last request.
+    /// Waits for the result of the last requested trial.
     public synchronized void awaitVerdict(Deadline by) throws InterruptedException {
         long request = requested;
         while (answered < request && worker.isRunning() && !by.hasPassed()) {
@@ -164,7 +168,7 @@ public final class Trials implements AutoCloseable {
         }
     }
 
-    /// Waits until the listener has returned as well.
+    /// Waits until the trial has ended and the listener has returned.
     public boolean awaitIdle(Deadline by) throws InterruptedException {
         return worker.awaitIdle(by);
     }
@@ -174,7 +178,8 @@ public final class Trials implements AutoCloseable {
         return latest != null && latest.cluster().equals(cluster) && !worker.isRunning();
     }
 
-    /// Returns the newest verdict, which may be that of earlier settings; null before the first.
+    /// Returns the newest trial result for a role, which may belong to earlier settings; null
+    /// before the first.
     public synchronized @Nullable Verdict verdict(MemberRole role) {
         return answer == null
                 ? null
@@ -185,12 +190,12 @@ public final class Trials implements AutoCloseable {
                                         : ROLES.contains(role) ? role : MemberRole.REPLICA);
     }
 
-    /// Returns the newest verdicts for all roles.
+    /// Returns the newest trial results for all roles.
     public synchronized List<Verdict> verdicts() {
         return answer == null ? List.of() : List.copyOf(answer.verdicts().values());
     }
 
-    /// Returns what the user wants now, without any trial.
+    /// Returns the user's current configuration, without any trial.
     public ServerConfig untried(ClusterSettings cluster, MemberRole role)
             throws InterruptedException {
         return Candidate.of(instance.settings(), cluster, instance.programs().version(), role)
@@ -213,8 +218,8 @@ public final class Trials implements AutoCloseable {
         return result;
     }
 
-    /// Returns why the installed files would not start; empty if that is not known. It is known
-    /// only where trial starts have worked before.
+    /// Returns why the server would not start with the installed files; empty if no reason is
+    /// known. A failure is trusted only if a trial start has passed before.
     public synchronized Optional<Finding> failure(MemberRole role) {
         Verdict verdict = verdict(role);
         return verdict != null
@@ -244,7 +249,7 @@ public final class Trials implements AutoCloseable {
 
     /// Tries settings on the caller's thread, and installs nothing.
     ///
-    /// @param version what [Programs#version] says under these settings
+    /// @param version the result of [Programs#version] with these settings
     public Map<MemberRole, Verdict> check(
             ServerSettings settings, PgVersion version, ClusterSettings cluster)
             throws InterruptedException {
@@ -289,7 +294,8 @@ public final class Trials implements AutoCloseable {
         listener.decided(accept(wanted.question(), judgeOrWaive(wanted), request));
     }
 
-    /// An error of the trial itself must not freeze the configuration.
+    /// Runs a trial, or reuses a recent check. If the trial itself throws an exception, the
+    /// candidates are accepted untested, because such an error must not block all changes.
     private Map<MemberRole, Verdict> judgeOrWaive(Request request) throws InterruptedException {
         try {
             ServerConfig good = inForce.get();

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// @param accepted the configuration to install
 /// @param corrections messages about single values that are not used as written
 /// @param warnings connections that the accepted configuration would refuse
-/// @param outcome how the accepted configuration fared in the trial start
+/// @param outcome the result of the trial start with the accepted configuration
 public record Verdict(
         ServerConfig wanted,
         ServerConfig accepted,
@@ -20,7 +20,7 @@ public record Verdict(
         TrialOutcome outcome,
         List<RefusedCommand> refusedCommands) {
 
-    /// Settings that stay out, and why.
+    /// Settings that are not installed, and the reason.
     public record Rejection(Set<String> settings, String reason) {
 
         String text() {
@@ -28,12 +28,12 @@ public record Verdict(
         }
     }
 
-    /// A command that stays out.
+    /// A recovery command that is not installed, because the shell cannot run it.
     ///
     /// @param previous the command that is used instead; empty if there is none that works
     public record RefusedCommand(String name, String command, String previous) {
 
-        /// The command is not quoted, because it may contain a password.
+        /// The message leaves out the command, because it may contain a password.
         Rejection rejection() {
             return new Rejection(
                     Set.of(name), "its program was not found or is not executable on this host");
@@ -45,14 +45,15 @@ public record Verdict(
         }
     }
 
-    /// Whether another trial could not change anything, unless the host changes.
+    /// Whether the trial has passed entirely, so that repeating it is pointless unless the host
+    /// changes.
     boolean isFinal() {
         return rejections.isEmpty()
                 && refusedCommands.isEmpty()
                 && outcome instanceof TrialOutcome.Passed;
     }
 
-    /// Returns a message for each setting or command that stays out.
+    /// Returns a message for each rejected setting or command.
     public Stream<String> rejectionTexts() {
         return Stream.concat(
                         rejections.stream(),

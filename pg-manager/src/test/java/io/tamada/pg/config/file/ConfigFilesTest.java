@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What is written, compared with golden files.
+/// Compares the written configuration files with golden files.
 class ConfigFilesTest {
 
     private static final PgVersion PG15 = new PgVersion(150_018);

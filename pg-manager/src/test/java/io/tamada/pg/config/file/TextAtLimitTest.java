@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The parsers of PostgreSQL's files, and of the values that go into them.
+/// The parsers of PostgreSQL's files and of their values handle input of the maximum size.
 @Tag("slow")
 class TextAtLimitTest {
 

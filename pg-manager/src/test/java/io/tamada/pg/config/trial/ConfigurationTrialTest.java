@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a real server is given when its settings are wrong.
+/// Which settings are installed on a real server when some of them are invalid.
 @Tag("integration")
 class ConfigurationTrialTest extends ServerFixture {
 
