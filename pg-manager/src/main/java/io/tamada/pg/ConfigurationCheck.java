@@ -3,11 +3,12 @@ package io.tamada.pg;
 import io.tamada.ha.model.PendingRestart;
 import java.util.List;
 
-/// What a member would do with other settings. Each message begins with the setting's name.
+/// The result of checking settings on a member without applying them. Each message begins with the
+/// setting's name.
 ///
 /// @param rejected the settings that would not take effect as written, with the reasons
-/// @param alreadyRejected those of `rejected` that the present settings have too
-/// @param warnings connections that would be refused, and what could not be tried
+/// @param alreadyRejected the entries of `rejected` that also apply to the current settings
+/// @param warnings connections that would be refused, and settings that could not be checked
 /// @param restart the parameters that would take effect only after a restart
 public record ConfigurationCheck(
         List<String> rejected,

@@ -78,8 +78,9 @@ final class DynamicCache implements AutoCloseable {
         }
     }
 
-    /// A secret that is changed or removed must not stay in the copy from a restored backup. The
-    /// rest of that file is needed, for example by the alarm `archiving_off`.
+    /// Masks changed or removed secrets in the copy of the dynamic configuration that came with a
+    /// restored backup. The rest of that file is still needed, for example by the alarm
+    /// `archiving_off`.
     void maskInRestored(ConfigDocument before, ConfigDocument after) throws IOException {
         ConfigDocument restored = DynamicCopy.readRestored(dataDir).orElse(null);
         if (restored == null) {

@@ -16,7 +16,8 @@ final class EffectiveSettings implements Supplier<ServerSettings> {
     private volatile ServerSettings local;
     private volatile ServerSettings current;
 
-    /// @param effective null to lay the local settings over the dynamic configuration
+    /// @param effective computes the effective settings; null to merge the local settings into the
+    ///     dynamic configuration
     EffectiveSettings(
             ServerSettings local,
             @Nullable Function<ClusterSettings, @Nullable ServerSettings> effective) {
@@ -35,7 +36,7 @@ final class EffectiveSettings implements Supplier<ServerSettings> {
         local = settings;
     }
 
-    /// Keeps the current settings if the dynamic configuration is invalid.
+    /// Applies a dynamic configuration. Keeps the current settings if it is invalid.
     void follow(ClusterSettings cluster) {
         ServerSettings wanted = effective.apply(cluster);
         if (wanted != null) {

@@ -94,7 +94,7 @@ final class Orders {
             }
             case PostgresOrder.Follow(Upstream upstream, boolean leading) -> {
                 if (upstream.isNone()) {
-                    // An election is about to ask for the end of the WAL.
+                    // The end of the WAL is about to be read for a leader election.
                     ResentSegment.complete(store.directory());
                 }
                 OrderResult result = replication.follow(upstream, leading, by);

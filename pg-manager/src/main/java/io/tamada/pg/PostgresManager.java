@@ -72,7 +72,7 @@ public final class PostgresManager implements PostgresControl {
     private final Job flushes;
     private final Job fileMaintenance;
 
-    /// Null before the first look.
+    /// The result of the last [#look]; null before the first.
     private volatile Probes.@Nullable Look last;
 
     /// Creates a manager with local settings. They override the `postgresql` section of the dynamic
@@ -127,22 +127,23 @@ public final class PostgresManager implements PostgresControl {
         parts.orders.readFilesAgain();
     }
 
-    /// Waits until the last [PostgresOrder.Configure] has been tried and installed. The order
-    /// itself does not wait for the trial of new parameters or access rules.
+    /// Waits until the last [PostgresOrder.Configure] has been validated and installed. The order
+    /// itself does not wait for the validation of new parameters or access rules.
     ///
     /// @return false if the deadline has passed first
     public boolean awaitConfigured(Deadline by) throws InterruptedException {
         return parts.configuration.awaitInstalled(by);
     }
 
-    /// Returns the changes that need a restart once this configuration has been ordered, tried and
-    /// installed; empty until then. What the trial has rejected is not waited for. Does not block.
+    /// Returns the changes that need a restart, once this configuration has been ordered, validated
+    /// and installed; empty until then. It does not wait for settings that the validation has
+    /// rejected. Does not block.
     @Override
     public Optional<PendingRestart> pendingRestart(ClusterSettings cluster) {
         return parts.configuration.pendingRestart(cluster);
     }
 
-    /// Tries other settings as a [PostgresOrder.Configure] would, but changes nothing.
+    /// Validates settings as a [PostgresOrder.Configure] would, but changes nothing.
     ///
     /// @param settings the effective settings for `cluster`
     public ConfigurationCheck check(PostgresSettings settings, ClusterSettings cluster)
@@ -159,7 +160,7 @@ public final class PostgresManager implements PostgresControl {
                         .isPresent());
     }
 
-    /// For the engine alone.
+    /// For internal use by the HA engine.
     ///
     /// @hidden
     @Override
@@ -207,8 +208,8 @@ public final class PostgresManager implements PostgresControl {
         return settings.server().connUrl(parts.address.of(settings.server()));
     }
 
-    /// Archives the WAL that this member wrote as a primary and has not delivered yet. Call it
-    /// after the engine has stopped; it also works after [#close].
+    /// Archives the WAL that this member wrote as a primary and has not archived yet. Call it after
+    /// the engine has stopped; it also works after [#close].
     ///
     /// @return why some WAL is not archived; null if all is
     public @Nullable String finishArchiving() throws InterruptedException {
@@ -239,8 +240,9 @@ public final class PostgresManager implements PostgresControl {
         return seen;
     }
 
-    /// All that the manager begins without an order or a task. Only fencing runs on the calling
-    /// thread; the rest are jobs, which `JobKind` lists with their intervals.
+    /// Starts all work that the manager does without an order or a task. Only fencing runs on the
+    /// calling thread. The rest runs in background jobs, which `JobKind` lists with their
+    /// intervals.
     @Override
     public boolean maintain(LocalPostgres seen) {
         Probes.Look look = last;
@@ -270,9 +272,9 @@ public final class PostgresManager implements PostgresControl {
 
     /// Kills the children of a dead postmaster, if the last [#look] has found any.
     ///
-    /// For the engine alone.
+    /// For internal use by the HA engine.
     ///
-    /// @return true if it has, so that the look is outdated
+    /// @return true if they were killed, which makes the result of that probe outdated
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
     public boolean fenceOrphans() {
@@ -335,10 +337,10 @@ public final class PostgresManager implements PostgresControl {
                 .toList();
     }
 
-    /// Returns what the periodic checks of the running server have seen, for
+    /// Returns the results of the periodic checks of the running server, for
     /// `HostProgram.observations`.
     ///
-    /// For the engine alone.
+    /// For internal use by the HA engine.
     ///
     /// @hidden
     @SuppressWarnings({"exports", "InvalidBlockTag"})
@@ -346,8 +348,8 @@ public final class PostgresManager implements PostgresControl {
         return parts.probes.observations();
     }
 
-    /// Both Patroni and Tamada leave a base configuration file and a copy of the dynamic
-    /// configuration.
+    /// Whether the data has never been managed by Patroni or Tamada. Both leave a base
+    /// configuration file and a copy of the dynamic configuration.
     @Override
     public boolean wasNeverManaged() {
         return parts.instance.data().hasData() && !parts.instance.files().areManaged();
@@ -355,7 +357,7 @@ public final class PostgresManager implements PostgresControl {
 
     /// Whether the server rejected the superuser's name or password in the last [#look].
     ///
-    /// For the engine alone.
+    /// For internal use by the HA engine.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
@@ -457,7 +459,7 @@ public final class PostgresManager implements PostgresControl {
         return parts.changes.listen(wakeUp);
     }
 
-    /// For the engine alone.
+    /// For internal use by the HA engine.
     ///
     /// @hidden
     @Override

@@ -118,7 +118,8 @@ public final class PostgresSettings {
         return server.bootstrap.custom() != null;
     }
 
-    /// Whether the files of an existing server are known to name synchronous standbys.
+    /// Whether the configuration files of an existing server are known to set
+    /// `synchronous_standby_names`.
     public boolean namesSynchronousStandbys() throws InterruptedException {
         DataDirectory data = new DataDirectory(server.dataDir);
         try {

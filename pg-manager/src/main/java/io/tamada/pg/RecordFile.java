@@ -39,7 +39,8 @@ final class RecordFile implements RecordStorage {
 
     private static final System.Logger LOG = System.getLogger(RecordFile.class.getName());
 
-    /// The interval for a record of which only the positions have changed, and after a failure.
+    /// The write interval when only WAL positions have changed, and the retry interval after a
+    /// failure.
     private static final long REFRESH_SECONDS = 60;
 
     /// The field for [StoredRecords#learned]. Release 0.7.0 ignores it.
@@ -56,8 +57,8 @@ final class RecordFile implements RecordStorage {
     private volatile boolean closed;
     private boolean failed;
 
-    /// @param unfinished whether the data is that of an unfinished bootstrap, which begins a new
-    ///   cluster whatever its backup recorded
+    /// @param unfinished whether the data belongs to an unfinished bootstrap. That creates a new
+    ///     cluster, so any records from its backup are ignored
     RecordFile(Path dataDir, String scope, MemberName name, boolean unfinished) {
         this.dataDir = dataDir;
         this.file = SideFile.CLUSTER_RECORD.of(dataDir);

@@ -48,7 +48,7 @@ import java.sql.SQLException;
 /// [PostgresManager] knows this class.
 final class Wiring {
 
-    // What the manager calls.
+    // The components that the manager calls.
     final OrderedSettings ordered = new OrderedSettings();
     final ServerRole role = new ServerRole();
     final ServerRun run = new ServerRun();
@@ -60,7 +60,8 @@ final class Wiring {
     final CommandRunner runner = new CommandRunner();
     final RoleCallbacks callbacks = new RoleCallbacks(this::runCallback);
 
-    /// With its own runner, because the commands of the server's count as the progress of a task.
+    /// Callbacks have their own runner, because commands of the shared one are counted as progress
+    /// of the current task.
     final Callbacks scripts = new Callbacks(new CommandRunner());
 
     final Background background;
@@ -84,7 +85,7 @@ final class Wiring {
     final Orders orders;
     final Tasks tasks;
 
-    // What only the components share.
+    // The objects that only the components use.
     private final EffectiveSettings settings;
     private final KeptSession session = new KeptSession(this::openSession);
 

@@ -46,7 +46,7 @@ public final class Archive implements AutoCloseable {
     private final IncompleteSegments incomplete;
     private final Job marking;
 
-    /// The start of the last primary whose unmarked segments were looked for.
+    /// The start time of the last primary that was checked for segments without a status file.
     private volatile @Nullable Instant markedFor;
 
     private volatile ArchiveNeed need = ArchiveNeed.UNKNOWN;
@@ -57,7 +57,7 @@ public final class Archive implements AutoCloseable {
         TaskResult run() throws InterruptedException;
     }
 
-    /// @param runner the server's, whose commands count as the progress of a task
+    /// @param runner the runner whose commands are counted as progress of the current task
     public Archive(
             Background background,
             PgInstance instance,
@@ -78,12 +78,12 @@ public final class Archive implements AutoCloseable {
         incomplete = new IncompleteSegments(instance.data());
     }
 
-    // Each cycle. These return immediately.
+    // Methods that are called in every HA cycle. They return immediately.
 
-    /// Starts the readings that are due.
+    /// Starts the background checks of the archive that are due.
     ///
-    /// @param asked what the server itself has answered
-    /// @param seen the same, with what its files add
+    /// @param asked the state that the server itself has reported
+    /// @param seen the same state, completed from the server's files
     public void startChecks(
             LocalPostgres asked, LocalPostgres seen, @Nullable TimelineHistory own) {
         supply.update(asked);
@@ -91,7 +91,8 @@ public final class Archive implements AutoCloseable {
         check.update(seen, own, instance.clusterSettings());
     }
 
-    /// Watches a standby's requests, and delivers the WAL that is left from a change of roles.
+    /// Watches the `restore_command` of a standby, and archives the WAL that was left unarchived at
+    /// a change of roles.
     ///
     /// @param released called when [#needsWal] has become false
     public void maintain(LocalPostgres seen, Runnable released) {
@@ -116,17 +117,17 @@ public final class Archive implements AutoCloseable {
         unmarked.mark();
     }
 
-    /// Lists the WAL that the server has left unarchived as a primary.
+    /// Records which WAL files the server left unarchived when it was a primary.
     public void beforeStandbyStart() throws IOException, InterruptedException {
         delivery.record();
     }
 
-    /// Whether a standby must keep its WAL, because some of it waits for the archive.
+    /// Whether a standby must keep its WAL, because some of it is not archived yet.
     public static boolean needsWal(DataDirectory data, MemberName member) {
         return new Backlog(data, member).needsWal();
     }
 
-    /// Returns the parameter with which a server removes no WAL.
+    /// Returns the parameter setting that prevents a server from removing any WAL.
     public static Map<String, String> retention(PgVersion version) {
         return Backlog.retention(version);
     }
@@ -135,7 +136,7 @@ public final class Archive implements AutoCloseable {
         requests.launched(postmaster);
     }
 
-    /// The standby has a new upstream.
+    /// Called when the standby has a new upstream.
     public void follows() {
         requests.follows();
     }
@@ -157,7 +158,7 @@ public final class Archive implements AutoCloseable {
 
     // Stops, and the replacement of the data.
 
-    /// Whether the agent can archive what the server's archiver leaves.
+    /// Whether the agent can run `archive_command` for the files that the server's archiver leaves.
     public boolean canDeliver() throws InterruptedException {
         try {
             return !commands.command().isEmpty();
@@ -166,7 +167,8 @@ public final class Archive implements AutoCloseable {
         }
     }
 
-    /// The server has shut down for a switchover, and may have left WAL to the agent.
+    /// Called when the server has shut down for a switchover. It may have left WAL for the agent to
+    /// archive.
     public void handedOver() {
         delivery.handedOver();
     }
@@ -189,29 +191,30 @@ public final class Archive implements AutoCloseable {
         }
     }
 
-    /// Runs a task while nothing is delivered in the background.
+    /// Runs a task while background archiving is suspended.
     public TaskResult excluding(Replacement task) throws InterruptedException {
         return delivery.excluding(task);
     }
 
-    /// Gets the unarchived WAL of the stopped server out of the WAL directory. Called within
+    /// Saves the unarchived WAL of the stopped server outside the WAL directory. Call it within
     /// [#excluding].
     ///
     /// @param ofCluster false if the data may belong to another cluster
     /// @param source the history that the data will follow; null if it is unknown
-    /// @return nothing if the WAL may be removed, otherwise the reason and its remedy
+    /// @return empty if the WAL may be removed, otherwise the reason and its remedy
     public Optional<Finding> rescue(boolean ofCluster, @Nullable SourceHistory source)
             throws InterruptedException {
         return delivery.rescue(ofCluster, source);
     }
 
-    /// Counts the files beside the data directory that a restore of the cluster's history needs.
+    /// Counts the files in the spool, beside the data directory, that a restore of the cluster's
+    /// history needs.
     public static int missedInSpool(DataDirectory data, ControlFile control)
             throws IOException, InterruptedException {
         return Delivery.missedInSpool(data, control);
     }
 
-    /// Archives what is left when the agent stops. It also works after [#close].
+    /// Archives the remaining WAL when the agent stops. It also works after [#close].
     ///
     /// @return why some WAL is not archived; empty if all is
     public Optional<Finding> finish() throws InterruptedException {

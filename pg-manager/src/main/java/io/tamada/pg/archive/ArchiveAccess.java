@@ -21,9 +21,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Has a standby fetch the last segment that the leader has archived, once after its start and
-/// after a change of `restore_command`. A host whose backup tool is not set up streams like any
-/// other, but archives nothing once it is promoted. Thread-safe.
+/// Checks that a standby can use the archive, by fetching the last segment that the leader has
+/// archived. The check runs once after the standby starts and after a change of `restore_command`.
+/// A host whose backup tool is not set up streams normally, but archives nothing once it is
+/// promoted. Thread-safe.
 public final class ArchiveAccess implements AutoCloseable {
 
     private static final AlarmCode CODE =
@@ -59,7 +60,7 @@ public final class ArchiveAccess implements AutoCloseable {
             @Nullable String segment) {
         String command = RecoverySettings.restoreCommand(settings, cluster);
         LocalPostgres.Server server = seen.running();
-        // After archive_cleanup_command, a missing segment is no fault.
+        // With archive_cleanup_command, a segment may be missing from a working archive.
         boolean applies = !command.isBlank() && !RecoverySettings.cleansArchive(settings);
         LocalPostgres.Standby standby = seen instanceof LocalPostgres.Standby s ? s : null;
         Subject now =
@@ -73,13 +74,14 @@ public final class ArchiveAccess implements AutoCloseable {
             finding = null;
             job.dueIn(Duration.ZERO);
         }
-        // Until it streams, the server runs the command itself, and a request for another segment
-        // would discard what pgBackRest has prefetched.
+        // Wait until the standby streams. Before that the server runs the command itself, and a
+        // request for another segment would discard what pgBackRest has prefetched.
         if (now == null || works || standby == null || !standby.isStreaming() || !job.isDue()) {
             return;
         }
-        // The newest segment may still be on its way, as with Barman, so the one that has failed is
-        // tried again too. The name comes from another host, and becomes part of a shell command.
+        // The newest segment may not be retrievable yet, as with Barman, so the segment that failed
+        // before is tried again too. The name is validated because it comes from another host and
+        // becomes part of a shell command.
         List<String> segments =
                 Stream.concat(Stream.ofNullable(failed), Stream.ofNullable(segment))
                         .filter(name -> name.matches("[0-9A-F]{24}"))
@@ -91,7 +93,7 @@ public final class ArchiveAccess implements AutoCloseable {
         }
     }
 
-    /// @return when to repeat the attempt; null for never
+    /// @return the delay before the attempt is repeated; null if it is not repeated
     private @Nullable Duration attempt(
             Subject tried, List<String> segments, ServerSettings settings)
             throws IOException, InterruptedException {

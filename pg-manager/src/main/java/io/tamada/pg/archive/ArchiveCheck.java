@@ -23,20 +23,22 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Has a primary ask the archive for what other servers have done to it: a lost predecessor leaves
-/// a hole, and a server that was promoted by hand leaves a later timeline.
+/// Checks the archive, on a primary, for damage caused by other servers. A former primary that was
+/// lost leaves a gap in the WAL, and a server that was promoted manually leaves a later timeline.
 ///
-/// A missing file is a hole only if `restore_command` returns both an earlier and a later segment.
+/// A missing file is a gap only if `restore_command` returns both an earlier and a later segment.
 /// Otherwise the archive may be down, may have begun later, or may have expired the file.
 final class ArchiveCheck {
 
     private static final Duration SOON = Duration.ofSeconds(10);
     private static final Duration INTERVAL = JobKind.ARCHIVE_CHECK.interval();
 
-    /// A switch whose files have expired stays undecided, so it is checked less and less often.
+    /// The maximum interval between searches. A timeline switch whose files have expired can never
+    /// be verified, so it is checked less and less often.
     private static final Duration BACKOFF_MAX = Duration.ofMinutes(15);
 
-    /// Each switch costs the download of a segment after every promotion and start of the agent.
+    /// The number of recent timeline switches to check. Each costs the download of a segment after
+    /// every promotion and every start of the agent.
     private static final int SWITCHES_MAX = 8;
 
     private final PgInstance instance;
@@ -106,8 +108,8 @@ final class ArchiveCheck {
                     backoff = Collections.min(List.of(backoff.multipliedBy(2), BACKOFF_MAX));
                     Set<String> before = holes;
                     holes = findHoles();
-                    // By the second round, a former primary that still runs has delivered its
-                    // backlog.
+                    // Report only gaps that were found twice: by then a former primary that is
+                    // still running has archived its backlog.
                     lasting = holes.stream().filter(before::contains).map(this::hole).toList();
                 }
                 List<Finding> found = new ArrayList<>(lasting);

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the server's `archive_command` and `restore_command` in its stead.
+/// Runs `archive_command` and `restore_command` on behalf of the server.
 final class ArchiveCommands {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("%([pfr%])");
@@ -37,7 +37,8 @@ final class ArchiveCommands {
     private final DataDirectory data;
     private final CommandRunner runner;
 
-    /// Null for `pg_ctl_timeout`, which suits a caller that something waits for.
+    /// The timeout of `archive_command`. Null means `pg_ctl_timeout`, which suits callers that hold
+    /// up other work.
     private final @Nullable Duration archiveTimeout;
 
     ArchiveCommands(PgInstance instance, CommandRunner runner, @Nullable Duration archiveTimeout) {
@@ -75,7 +76,8 @@ final class ArchiveCommands {
         if (control == null || segment == null || control.control().shutdown() == null) {
             return Optional.of(notArchived("PostgreSQL did not write a shutdown checkpoint"));
         }
-        // The segment must never be continued on this timeline.
+        // Mark the server as a standby first: once this segment is archived, no WAL may be added to
+        // it on this timeline.
         mark.write();
         WalQueue wal = new WalQueue(data.walDirectory());
         for (String name :
@@ -110,7 +112,8 @@ final class ArchiveCommands {
         return Set.of("on", "always").contains(asPrimary("archive_mode"));
     }
 
-    /// False also if the configuration cannot be read.
+    /// Whether `archive_mode` is `off` for this server as a primary. Returns false if the
+    /// configuration cannot be read.
     boolean isOff() throws IOException, InterruptedException {
         return asPrimary("archive_mode").equals("off");
     }
@@ -125,7 +128,8 @@ final class ArchiveCommands {
         return command.equals("(disabled)") ? "" : command;
     }
 
-    /// A standby's files may have a value for its role that discards WAL.
+    /// Returns the value that a parameter has when this server is a primary. The files of a standby
+    /// may have a role-specific value that discards WAL.
     private String asPrimary(String name) throws IOException, InterruptedException {
         String value = instance.settings().parameterOfPrimary(name);
         if (value == null) {
@@ -136,15 +140,15 @@ final class ArchiveCommands {
                 : value;
     }
 
-    /// Whether the command can be given the files of a queue where they are.
+    /// Whether the queue is the WAL directory, so that its files can be archived in place.
     boolean reaches(WalQueue queue) {
         return queue.directory().equals(data.walDirectory());
     }
 
-    /// Like [#archive], and the command sees no other file that waits.
+    /// Like [#archive], but hides the other ready files from the command.
     ///
-    /// pgBackRest's `archive-async` stays on. A synchronous push takes no lock, and would write the
-    /// same temporary file as a worker that the server has left.
+    /// pgBackRest's `archive-async` is left on. A synchronous push takes no lock, and would write
+    /// the same temporary file as a worker that the server has left running.
     @Nullable String archiveAlone(String command, Path file) throws InterruptedException {
         try (Outbox outbox = new Outbox(data, file)) {
             return wouldTakeAnother(command, file)
@@ -157,8 +161,8 @@ final class ArchiveCommands {
         }
     }
 
-    /// A command that knows only the name reads the WAL directory, where a rewind or a clone may
-    /// have put other content under it.
+    /// Whether the command would archive a different file of the same name. A command with `%f` but
+    /// no `%p` reads the WAL directory, where a rewind or a clone may have replaced the file.
     private boolean wouldTakeAnother(String command, Path file) throws IOException {
         Path local = data.walDirectory().resolve(String.valueOf(file.getFileName()));
         return command.contains("%f")
@@ -167,7 +171,8 @@ final class ArchiveCommands {
                 && Files.mismatch(local, file) >= 0;
     }
 
-    /// The command may also archive the other files that are ready in that directory.
+    /// Runs `archive_command` for one file. The command may also archive the other ready files of
+    /// that directory.
     ///
     /// The result omits the command's output, because it is published and must contain no secrets.
     ///
@@ -235,15 +240,16 @@ final class ArchiveCommands {
         }
     }
 
-    /// Restores one file for the agent's own use. What the command leaves running would prefetch
-    /// WAL that nobody reads, so it is ended.
+    /// Restores one file for the agent's own use. Processes that the command leaves running are
+    /// killed, because they would prefetch WAL that nobody reads.
     CommandResult fetch(String command, String name, Path file, Duration timeout)
             throws InterruptedException {
         return runner.runWithoutLeftovers(
                 ServerShell.command(data, command, name, file, null), timeout);
     }
 
-    /// `%p` is the path, `%f` the name, `%r` a WAL file older than any, `%%` a percent sign.
+    /// Expands the placeholders of a command: `%p` is the path, `%f` the file name, `%r` the oldest
+    /// possible WAL file, and `%%` a percent sign.
     static String fill(String command, String wal, String path) {
         StringBuilder line = new StringBuilder();
         Matcher m = PLACEHOLDER.matcher(command);

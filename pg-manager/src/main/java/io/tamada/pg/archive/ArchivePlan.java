@@ -13,52 +13,59 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what the agent does about the archive by itself: when it kills a standby's
-/// `restore_command`, how long a promotion waits, and which unarchived WAL it delivers.
+/// Makes the agent's decisions about the archive: when to kill a standby's `restore_command`, how
+/// long a promotion waits for the archive, and which leftover WAL files to archive.
 ///
-/// It has no effects, and is told the time. PostgreSQL reads its own WAL and its stream only
-/// between two requests, and takes a request that is given up for a file that is not archived.
-/// Thread-safe.
+/// A *request* is one run of `restore_command`. PostgreSQL reads its local WAL and starts streaming
+/// only between two requests, and treats a cancelled request as a file that is not in the archive.
+///
+/// This class has no side effects, and its callers pass the time. Thread-safe.
 public final class ArchivePlan {
 
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration QUICK_POLL = Duration.ofMillis(10);
 
-    /// The limits of a promotion's wait for an archive that delivers no WAL.
+    /// The minimum and maximum time that a promotion waits for an archive that returns no WAL.
     static final Duration SHORT = Duration.ofSeconds(1);
 
     static final Duration LONG = Duration.ofSeconds(10);
 
-    /// A standby that finds a new timeline asks for its history file several times, and then for a
-    /// segment on each timeline.
+    /// The number of requests that may pass without progress in replay. A standby that finds a new
+    /// timeline requests its history file several times, and then a segment on each timeline.
     private static final int REQUESTS_PER_ROUND = 8;
 
-    /// Covers a standby's sleep between two rounds.
+    /// Allows for the time that a standby sleeps before it repeats its requests.
     private static final Duration RETRY = Duration.ofSeconds(2);
 
-    /// What happens to a running request.
+    /// What to do with a running `restore_command`.
     public sealed interface Step {
         record Wait() implements Step {}
 
-        /// @param isFirst false for the requests that follow from the same decision
+        /// Cancel the request.
+        ///
+        /// @param isFirst false for later requests that are cancelled because of the same decision
         record GiveUp(String why, boolean isFirst) implements Step {}
 
-        /// The promotion gets no further answer, so it must first pass over the timeline numbers
-        /// that the archive is known to have.
+        /// Cancel the request and promote without the archive. The server can then no longer look
+        /// up timeline numbers, so it must first be made to skip those that the archive is known to
+        /// have.
         record PromoteWithout(String why) implements Step {}
     }
 
-    /// The request for which a standby's startup process waits.
+    /// The run of `restore_command` for which a standby's startup process waits.
     ///
     /// @param process identifies one run of the command
-    /// @param hasCopy whether the standby has that segment complete
-    /// @param isIndispensable whether it is the history file of the standby's own timeline, and the
-    ///   standby lacks it. The server would take that timeline for one without ancestors
+    /// @param hasCopy whether the standby has a complete local copy of the segment
+    /// @param isIndispensable whether the file is the history of the standby's own timeline, and is
+    ///     missing locally. Without it, the server would assume that the timeline has no parents
     public record Request(long process, String file, boolean hasCopy, boolean isIndispensable) {}
 
-    /// @param upstreamIsAlive whether it has just accepted a connection; matters only in a pause
-    /// @param isBackup whether it has not reached the end of its base backup or rewind
-    /// @param isToldToPromote by anybody
+    /// The situation of the standby while a request runs.
+    ///
+    /// @param upstreamIsAlive whether the upstream has just accepted a connection; matters only
+    ///     while the cluster is paused
+    /// @param isBackup whether recovery has yet to reach the end of a base backup or rewind
+    /// @param isToldToPromote whether the agent or anybody else has requested a promotion
     public record Standby(
             boolean paused,
             boolean hasUpstream,
@@ -73,9 +80,11 @@ public final class ArchivePlan {
     private boolean upstreamWasDown;
     private @Nullable Promotion promotion;
 
-    // A standby that does not stream.
+    // Requests of a standby that is not streaming.
 
-    /// @return whether the server's requests are to be watched
+    /// Records the result of a probe.
+    ///
+    /// @return whether the server's `restore_command` must be watched
     public synchronized boolean observe(LocalPostgres seen) {
         switch (seen) {
             case LocalPostgres.Standby s when s.isStreaming() -> {
@@ -102,7 +111,7 @@ public final class ArchivePlan {
         follows();
     }
 
-    /// The standby has a new upstream.
+    /// Called when the standby has a new upstream.
     public synchronized void follows() {
         watched = true;
         resetLimit();
@@ -113,13 +122,14 @@ public final class ArchivePlan {
         limit.reset();
     }
 
-    /// Whether the upstream is to be tried while a request runs.
+    /// Whether the agent should try to connect to the upstream while a request runs.
     public synchronized boolean triesUpstream(boolean paused) {
         return paused || limit.hasGrown();
     }
 
-    /// The limit grows for as long as the upstream is down, so it starts again when that returns.
-    /// One that stays up changes nothing, because it may lack the WAL that a slow archive has.
+    /// Records an attempt to connect to the upstream. The timeout for requests grows while the
+    /// upstream is down, so it is reset when the upstream returns. It is not reset for an upstream
+    /// that stays up, because that may lack WAL that a slow archive has.
     public synchronized void upstreamTried(boolean accepted) {
         if (accepted && upstreamWasDown) {
             resetLimit();
@@ -127,24 +137,26 @@ public final class ArchivePlan {
         upstreamWasDown = !accepted;
     }
 
-    /// Whether a request can keep the standby from anything.
+    /// Whether requests must be watched, because a slow one could keep the standby from making
+    /// progress in another way.
     public synchronized boolean watches(boolean hasUpstream, long nowNanos) {
         return watched
                 && (replaysOwnWal || hasBacklog || hasUpstream || limit.hasMissedHistory(nowNanos));
     }
 
-    /// Returns the time until the next look for a request.
+    /// Returns the time until the next check for a running request.
     public synchronized Duration interval(long nowNanos) {
         return limit.isImpatient(nowNanos) ? QUICK_POLL : POLL;
     }
 
-    /// Called repeatedly while the request runs.
+    /// Decides whether to cancel a request. Called repeatedly while it runs.
     public synchronized Step next(Request request, Standby standby, long nowNanos) {
         return limit.next(request, need(request, standby), nowNanos);
     }
 
     private Need need(Request request, Standby standby) {
-        // In a pause an operator may promote the server at any time, once its upstream is gone.
+        // While the cluster is paused and the upstream is gone, an operator may promote the server
+        // at any time.
         if (standby.paused() && !standby.upstreamIsAlive()) {
             return Need.NEEDS_ANSWER;
         }
@@ -160,11 +172,12 @@ public final class ArchivePlan {
         return replaysOwnWal && !standby.isBackup() ? Need.HAS_OWN_WAL : Need.HAS_NOTHING;
     }
 
-    // A promotion.
+    // Requests during a promotion.
 
-    /// From now on, the result decides how long the standby waits for WAL that it lacks.
+    /// Begins a promotion. The returned object then decides how long the standby waits for WAL that
+    /// it lacks.
     ///
-    /// @param latency how long the archive took for its last answer; zero if it gave none
+    /// @param latency the archive's last response time; zero if it did not respond
     public synchronized Promotion beginPromotion(
             ArchiveNeed need, Duration latency, long nowNanos) {
         Promotion begun = new Promotion(need, latency, nowNanos);
@@ -176,8 +189,9 @@ public final class ArchivePlan {
         promotion = null;
     }
 
-    /// The wait of one promotion, for the thread that runs it. When the archive has delivered no
-    /// WAL for as long as the [ArchiveNeed] allows, the promotion goes on without it.
+    /// Limits how long one promotion waits for the archive. When the archive has returned no WAL
+    /// for as long as the [ArchiveNeed] allows, the promotion continues without it. Only the
+    /// promoting thread uses this object.
     public static final class Promotion {
         private final ArchiveNeed need;
         private final Duration latency;
@@ -196,8 +210,9 @@ public final class ArchivePlan {
             return need == ArchiveNeed.NONE ? Collections.max(List.of(SHORT, usual)) : LONG;
         }
 
-        /// Whether a standby that is not yet told to promote may get needed WAL from the archive.
-        /// Called repeatedly; false once its replay has stood still for a round of requests.
+        /// Whether the standby may still get needed WAL from the archive. Called repeatedly before
+        /// the promotion is requested. Returns false once replay has not advanced for the duration
+        /// of one round of requests.
         public boolean mayDeliver(Lsn position, long nowNanos) {
             replays(position, nowNanos);
             return need != ArchiveNeed.NONE
@@ -205,23 +220,24 @@ public final class ArchivePlan {
                             < latency.multipliedBy(REQUESTS_PER_ROUND).plus(RETRY).toNanos();
         }
 
-        /// The server is about to be told to promote.
+        /// Called just before the promotion is requested.
         public void ordered(Lsn position, long nowNanos) {
             replayed = position;
             advancedNanos = nowNanos;
         }
 
-        /// Whether a request that runs now is a case for [#next].
+        /// Whether the time limit has passed, so that a running request must be passed to [#next].
         public boolean isOverdue(long nowNanos) {
             return need != ArchiveNeed.UNKNOWN && nowNanos - advancedNanos >= limit().toNanos();
         }
 
-        /// Whether [#next] no longer depends on the position.
+        /// Whether the promotion has stopped waiting for the archive. [#next] then ignores the
+        /// position.
         public boolean hasGivenUp() {
             return givenUp;
         }
 
-        /// Called repeatedly while a request runs.
+        /// Decides whether to cancel a request. Called repeatedly while it runs.
         ///
         /// @param position how far the standby has replayed
         public Step next(Lsn position, long nowNanos) {
@@ -242,9 +258,9 @@ public final class ArchivePlan {
         }
     }
 
-    // The files that a member has not archived before a change of roles.
+    // Files that a member left unarchived at a change of roles.
 
-    /// What happens to such a file.
+    /// What to do with a file that was left unarchived at a change of roles.
     public sealed interface Fate {
         record Deliver() implements Fate {}
 
@@ -252,11 +268,11 @@ public final class ArchivePlan {
 
         record Discard() implements Fate {}
 
-        /// That depends on whether the archive has the named file.
+        /// The decision depends on whether the archive has the named file.
         record Ask(String name) implements Fate {}
     }
 
-    /// The archive's answer to a [Fate.Ask].
+    /// Whether the archive has the file that a [Fate.Ask] names.
     public enum Answer {
         NOT_ASKED,
         ARCHIVED,
@@ -264,22 +280,24 @@ public final class ArchivePlan {
         TIMED_OUT
     }
 
-    /// The cluster's history, as this member knows it.
+    /// The cluster's timeline history, as this member knows it.
     ///
-    /// @param timeline the one on which its server runs; 0 if that is unknown
+    /// @param timeline the timeline of the member's server; 0 if it is unknown
     /// @param segmentSize 0 if it is unknown
-    /// @param handedOver whether it has ended a timeline for a switchover
+    /// @param handedOver whether the member has ended that timeline for a switchover
     public record Course(
             int timeline, TimelineHistory history, long segmentSize, boolean handedOver) {}
 
-    /// A file is delivered only when its timeline has ended. Until then this member may be promoted
-    /// again and archive the file itself, or its timeline may turn out not to be the cluster's.
+    /// Decides what to do with an unarchived file. It is archived only after its timeline has
+    /// ended. Until then this member may be promoted again and archive the file itself, or its
+    /// timeline may turn out not to be the cluster's.
     ///
-    /// A recovery that finds no segment of its timeline takes the parent's, and replays it past the
-    /// fork point. So a segment with abandoned WAL waits until the archive has the one that
-    /// replaces it.
+    /// A recovery that finds no segment of its timeline uses that of the parent timeline, and
+    /// replays it past the fork point. So a segment with abandoned WAL is held back until the
+    /// archive has the segment that replaces it.
     ///
-    /// @param isPlaceholder whether it only stands for the history file of a skipped number
+    /// @param isPlaceholder whether the file is a placeholder for the history file of a skipped
+    ///     timeline number
     public static Fate fate(String name, boolean isPlaceholder, Course course, Answer answer) {
         int timeline = WalQueue.timeline(name);
         boolean ended =
@@ -305,8 +323,8 @@ public final class ArchivePlan {
         };
     }
 
-    /// Returns the segment with which the cluster's history leaves this one's timeline; null if the
-    /// file has no WAL after that point.
+    /// Returns the name of the segment in which the cluster's history forks off this file's
+    /// timeline; null if the file has no WAL after the fork point.
     static @Nullable String replacement(String name, Course course) {
         long size = course.segmentSize();
         WalSegment segment = size == 0 ? null : WalSegment.parse(name, size);

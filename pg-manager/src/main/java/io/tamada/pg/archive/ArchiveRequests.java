@@ -27,8 +27,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Watches the requests of a standby that does not stream, and gives up those that the
-/// [ArchivePlan] names.
+/// Watches the `restore_command` of a standby that is not streaming, and cancels it when the
+/// [ArchivePlan] says so.
 final class ArchiveRequests {
 
     private final PgInstance instance;
@@ -43,7 +43,8 @@ final class ArchiveRequests {
     private final ArchivePlan plan = new ArchivePlan();
     private final AtomicBoolean scriptUpdated = new AtomicBoolean();
 
-    /// Held while a request is given up, so that this cannot end a promotion that begins meanwhile.
+    /// Held while a request is being cancelled. Otherwise the cancellation could end the recovery
+    /// of a promotion that has begun in the meantime.
     private final ReentrantLock deciding = new ReentrantLock();
 
     private volatile @Nullable Deadline upstreamAliveUntil;
@@ -166,7 +167,7 @@ final class ArchiveRequests {
         return until != null && !until.hasPassed();
     }
 
-    /// A segment is flushed before the next one is begun.
+    /// A segment is complete if the next one has been begun, because PostgreSQL flushes it first.
     private static boolean hasCompleteSegment(DataDirectory data, String file) throws IOException {
         Path wal = data.walDirectory();
         long size = wal.resolve(file).toFile().length();

@@ -41,7 +41,7 @@ final class ArchiveSupply {
         job = background.job(JobKind.ARCHIVE_SUPPLY);
     }
 
-    /// Returns immediately.
+    /// Starts a check if one is due. Returns immediately.
     void update(LocalPostgres seen) {
         Timeline timeline = seen.timeline();
         Place now =

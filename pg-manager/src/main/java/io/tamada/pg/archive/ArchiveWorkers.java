@@ -15,20 +15,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Ends the workers of pgBackRest's `archive-async`, which outlive their command and the server.
+/// Kills the workers of pgBackRest's `archive-async`, which outlive their command and the server.
 ///
 /// Such a worker reads a segment twice, for its checksum and for the copy. If `pg_rewind` empties
-/// the file meanwhile, the archive gets a short copy under the right checksum, and later takes the
-/// whole segment for a duplicate. A worker that is killed leaves only a temporary file.
+/// the file in between, the archive gets a truncated copy under the right checksum, and later
+/// treats the complete segment as a duplicate. A killed worker leaves only a temporary file.
 final class ArchiveWorkers {
 
     private static final Duration EXIT_WAIT = Duration.ofSeconds(10);
 
     private ArchiveWorkers() {}
 
-    /// For a stopped server whose WAL is about to be replaced.
+    /// Kills the workers of a stopped server whose WAL is about to be replaced.
     ///
-    /// @return nothing if none is left, otherwise the reason and its remedy
+    /// @return empty if none is left, otherwise the reason and its remedy
     static Optional<Finding> end(DataDirectory data, Actions actions) throws InterruptedException {
         FileId wal = FileId.of(data.walDirectory());
         List<OsProcess> workers =
@@ -53,7 +53,8 @@ final class ArchiveWorkers {
         return Optional.empty();
     }
 
-    /// It is given the WAL directory, or an [Outbox] that may be gone.
+    /// Whether a worker reads this WAL directory. Its argument is either the directory itself or an
+    /// [Outbox] in it, which may have been deleted.
     private static boolean reads(OsProcess worker, FileId wal) {
         return worker.arguments().stream()
                 .filter(argument -> argument.startsWith("/"))

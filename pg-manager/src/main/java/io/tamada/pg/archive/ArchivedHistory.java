@@ -19,10 +19,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// Exchanges timeline history files with the archive.
+/// Fetches timeline history files from the archive, and archives those of skipped timelines.
 ///
-/// A promotion may have to go on without the archive, so a standby asks beforehand which timeline
-/// numbers are taken.
+/// A promotion may have to continue without the archive, so a standby finds out in advance which
+/// timeline numbers are already used.
 final class ArchivedHistory {
 
     private static final Duration INTERVAL = JobKind.ARCHIVE_TIMELINES.interval();
@@ -32,14 +32,14 @@ final class ArchivedHistory {
     private final HistoryFiles local;
     private final Job job;
 
-    /// The standby's; 0 if it is unknown.
+    /// The standby's timeline; 0 if it is unknown.
     private volatile int own;
 
     private volatile Result last = new Result(0, Duration.ZERO);
 
     /// @param taken the highest timeline that the archive is known to have; 0 if none is later than
-    ///   the standby's
-    /// @param latency how long the archive took for its last answer; zero if it gave none
+    ///     the standby's
+    /// @param latency the archive's last response time; zero if it did not respond
     private record Result(int taken, Duration latency) {}
 
     ArchivedHistory(Background background, PgInstance instance, ArchiveCommands commands) {
@@ -49,7 +49,8 @@ final class ArchivedHistory {
         job = background.job(JobKind.ARCHIVE_TIMELINES);
     }
 
-    /// Returns immediately.
+    /// On a standby, starts a lookup of the used timeline numbers if one is due. Returns
+    /// immediately.
     void update(LocalPostgres seen) {
         Timeline timeline = seen.timeline();
         if (seen instanceof LocalPostgres.Standby && timeline != null) {
@@ -58,7 +59,7 @@ final class ArchivedHistory {
         }
     }
 
-    /// Asks again at once. Returns immediately.
+    /// Starts a new lookup now. Returns immediately.
     void refresh() {
         if (own > 0) {
             job.request(this::askForTaken);
@@ -85,12 +86,12 @@ final class ArchivedHistory {
         }
     }
 
-    /// Returns how long the archive took for its last answer; zero if it gave none.
+    /// Returns the archive's last response time; zero if it did not respond.
     Duration latency() {
         return last.latency();
     }
 
-    /// Makes the next promotion pass over the numbers that the archive is known to have.
+    /// Makes the next promotion skip the timeline numbers that the archive is known to have.
     void passOverTaken() throws IOException {
         for (int number = own + 1; own > 0 && number <= last.taken(); number++) {
             if (!local.exists(number)) {
@@ -125,12 +126,12 @@ final class ArchivedHistory {
         }
     }
 
-    /// Makes the next promotion pass over these numbers.
+    /// Makes the next promotion skip these timeline numbers.
     ///
-    /// Their files are archived too, because a recovery from the archive would otherwise stop
-    /// counting at the gap and miss every later timeline.
+    /// Their history files are archived too. Otherwise a recovery from the archive would stop its
+    /// search for the latest timeline at the gap, and miss every later one.
     ///
-    /// @param by the end of the wait for the archive
+    /// @param by the deadline for responses from the archive
     void skip(List<Timeline> timelines, Deadline by) throws IOException, InterruptedException {
         WalQueue wal = new WalQueue(instance.data().walDirectory());
         for (Timeline timeline : timelines) {
@@ -148,8 +149,9 @@ final class ArchivedHistory {
         }
     }
 
-    /// The archive may have a file of this name and refuse another. The server's archiver would
-    /// then never get past it, so the agent delivers the file where it can.
+    /// Puts a history file into the spool, if the agent can archive it. The archive may already
+    /// have a file of this name and refuse another, which would block the server's own archiver
+    /// forever.
     private boolean spool(WalQueue wal, String name) throws IOException, InterruptedException {
         if (commands.command().isEmpty()) {
             return false;

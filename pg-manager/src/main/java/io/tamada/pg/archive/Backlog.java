@@ -26,12 +26,12 @@ import java.util.stream.Stream;
 /// The list of the files that this member wrote as a primary, and had not archived when it became a
 /// standby.
 ///
-/// The status files alone do not show that: a standby removes them with their segments, and
+/// The files in `archive_status` are not enough: a standby removes them with their segments, and
 /// `pg_rewind` copies those of its source. The list is in the WAL directory, which backups omit.
-/// Its first line is the member's name, so a copy on another member means nothing.
+/// Its first line is the member's name, so that a copy on another member is ignored.
 final class Backlog {
 
-    /// More WAL than a server holds, in MB or in segments.
+    /// A value for `wal_keep_size` or `wal_keep_segments` that exceeds the WAL of any server.
     private static final String EVERYTHING = "2000000";
 
     private final DataDirectory data;
@@ -44,7 +44,7 @@ final class Backlog {
         wal = new WalQueue(data.walDirectory());
     }
 
-    /// Returns the parameter with which a server removes no WAL.
+    /// Returns the parameter setting that prevents a server from removing any WAL.
     static Map<String, String> retention(PgVersion version) {
         return Map.of(version.atLeast(130_000) ? "wal_keep_size" : "wal_keep_segments", EVERYTHING);
     }
@@ -53,8 +53,9 @@ final class Backlog {
         return SideFile.BACKLOG.of(wal.directory());
     }
 
-    /// Gives up the files of a promotion without the lease, when its data is replaced. The cluster
-    /// may use that timeline number for other WAL.
+    /// Removes from the backlog the files of a timeline that was created by a promotion without the
+    /// leader lock. Called when the data is replaced. The cluster may use that timeline number for
+    /// other WAL.
     List<String> dropUnauthorized() throws IOException {
         TimelineOrigin origin = OriginFile.read(data);
         if (origin == null || origin.authorized()) {
@@ -82,8 +83,8 @@ final class Backlog {
         }
     }
 
-    /// Returns the first names that are wanted. The list is as long as the backlog, so only the
-    /// length of a line is limited.
+    /// Returns the first listed names that match. The list grows with the backlog, so only the
+    /// length of a line is limited, not the size of the file.
     private List<String> names(Predicate<String> isWanted, int most) throws IOException {
         if (!Files.exists(file())) {
             return List.of();
@@ -106,7 +107,7 @@ final class Backlog {
         return List.copyOf(names);
     }
 
-    /// Returns the listed files that still wait.
+    /// Returns the listed files that are still marked `.ready`.
     List<String> waiting() throws IOException {
         Set<String> listed = new HashSet<>(names(_ -> true, Integer.MAX_VALUE));
         return listed.isEmpty()
@@ -119,7 +120,8 @@ final class Backlog {
         return names(name -> !Files.exists(wal.file(name)), Integer.MAX_VALUE);
     }
 
-    /// Drops the files that are archived, or that an operator has given up.
+    /// Removes from the list the files that have been archived, or whose `.ready` file an operator
+    /// has deleted.
     void prune() throws IOException {
         replace(Stream.concat(lost().stream(), waiting().stream()).toList());
     }

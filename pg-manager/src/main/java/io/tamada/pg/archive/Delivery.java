@@ -39,23 +39,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Archives the [Backlog] and the [Spool] in the background, and reports them until that is done.
+/// Archives the [Backlog] and the [Spool] in the background, and raises an alarm until that is
+/// done. One pass over their files is a *round*.
 final class Delivery implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Delivery.class.getName());
 
     private static final Duration RETRY = JobKind.ARCHIVE_DELIVERY.interval();
 
-    /// How long a backlog is normal once the member has rejoined, and how long it may delay a
-    /// rewind.
+    /// How long a backlog may remain without an alarm after the member has rejoined. Also how long
+    /// archiving may delay a rewind.
     private static final Duration GRACE = Duration.ofSeconds(10);
 
-    /// How long it is normal before that. Nothing is delivered during crash recovery, the leader's
-    /// first checkpoint, a rewind and the replay after it, which all take long on a busy database.
+    /// How long a backlog may remain without an alarm before the member has rejoined. Nothing is
+    /// archived during crash recovery, the leader's first checkpoint, a rewind and the replay after
+    /// it, which all take long on a busy database.
     private static final Duration REJOIN = Duration.ofMinutes(10);
 
-    /// A command that is stopped can leave half a file in the archive. So a round, which nothing
-    /// waits for, gives up only on one that hangs.
+    /// The timeout of `archive_command` in a background round. A killed command can leave half a
+    /// file in the archive, and nothing waits for the round, so only a command that hangs is
+    /// killed.
     private static final Duration ROUND_COMMAND_TIMEOUT = Duration.ofHours(1);
 
     private final PgInstance instance;
@@ -64,7 +67,8 @@ final class Delivery implements AutoCloseable {
     private final Actions actions;
     private final UnmarkedSegments unmarked;
 
-    /// Not the server's runner, whose commands count as the progress of a task.
+    /// A separate runner, because commands of the shared one are counted as progress of the current
+    /// task.
     private final CommandRunner runner = new CommandRunner();
 
     /// Held by a round, and by a task that replaces the WAL directory.
@@ -173,11 +177,12 @@ final class Delivery implements AutoCloseable {
                     new DeliveryRound(
                             commands.with(runner, ROUND_COMMAND_TIMEOUT), course, inquiry(), ends);
             round.deliver(spool.queue, spool.queue.waiting(), spool::remove);
-            // With `always`, the standby's own archiver does it.
+            // With archive_mode = always, the standby's own archiver archives the backlog.
             if (listed && !commands.isAlways()) {
                 round.deliver(backlog.wal, backlog.waiting(), backlog.wal::markDone);
-                // The server keeps all WAL for the backlog, and so would never remove the segment
-                // that these wait for.
+                // Move the files that wait for their replacement to the spool. While there is a
+                // backlog the server keeps all WAL, and so would never remove the segment that they
+                // wait for.
                 spool(
                         backlog,
                         backlog.waiting().stream()
@@ -207,7 +212,8 @@ final class Delivery implements AutoCloseable {
         return new Backlog(data, instance.settings().name);
     }
 
-    /// Lists the waiting files if the stopped server was a primary, and this member's.
+    /// Records the unarchived files as the backlog, if the stopped server last ran as this member's
+    /// primary.
     void record() throws IOException, InterruptedException {
         unmarked.mark();
         Backlog backlog = backlog();
@@ -223,8 +229,9 @@ final class Delivery implements AutoCloseable {
         }
     }
 
-    /// A number that was to be skipped can still become one of the cluster's timelines, if the
-    /// promotion fails. Its real history file must then not be replaced.
+    /// Removes placeholder history files from the spool that a real one has superseded. If a
+    /// promotion fails, a number that it was to skip can still become one of the cluster's
+    /// timelines, whose history file must not be replaced.
     private static void dropOutdatedHistory(WalQueue wal, Spool spool) throws IOException {
         for (String name : spool.queue.waiting()) {
             if (WalQueue.isHistory(name)
@@ -280,8 +287,8 @@ final class Delivery implements AutoCloseable {
         report = problems.isEmpty() ? null : new Report(problems, from);
     }
 
-    /// Waits for the round, which ends after its present command. That command now gets only
-    /// `pg_ctl_timeout`.
+    /// Waits for the current round, which ends after its running command. That command is killed if
+    /// it takes longer than `pg_ctl_timeout` from now.
     private void takeTurn() throws InterruptedException {
         long timeout = Math.max(RETRY.toMillis(), instance.settings().startTimeout.toMillis());
         while (!turn.tryAcquire(timeout, TimeUnit.MILLISECONDS)) {
@@ -293,7 +300,7 @@ final class Delivery implements AutoCloseable {
         }
     }
 
-    /// Runs a task while no round does.
+    /// Runs a task while background archiving is suspended.
     TaskResult excluding(Archive.Replacement task) throws InterruptedException {
         takeTurn();
         try {
@@ -303,14 +310,14 @@ final class Delivery implements AutoCloseable {
         }
     }
 
-    /// Gets the backlog of the stopped server out of the WAL directory: into the archive if that is
-    /// quick, and otherwise into the spool. Called within [#excluding].
+    /// Saves the backlog of the stopped server outside the WAL directory: in the archive if that is
+    /// quick, and otherwise in the spool. Call it within [#excluding].
     ///
     /// @param ofCluster false if the data may belong to another cluster, whose WAL must not reach
-    ///   this archive
-    /// @param source the history that the data will follow, whose share of the backlog is first
-    ///   offered to the archive; null to use the spool only
-    /// @return nothing if the WAL may be removed, otherwise the reason and its remedy
+    ///     this archive
+    /// @param source the history that the data will follow. Files that belong to it are offered to
+    ///     the archive first. Null to use only the spool
+    /// @return empty if the WAL may be removed, otherwise the reason and its remedy
     Optional<Finding> rescue(boolean ofCluster, @Nullable SourceHistory source)
             throws InterruptedException {
         Optional<Finding> obstacle = moveOut(ofCluster, source);
@@ -344,7 +351,8 @@ final class Delivery implements AutoCloseable {
                 return Optional.empty();
             }
             if (ofCluster && source != null) {
-                // Whatever needs an answer from the archive can wait in the spool.
+                // Do not query the archive here: files that need such a lookup can wait in the
+                // spool.
                 var course =
                         new Course(
                                 source.timeline().value(),
@@ -363,7 +371,7 @@ final class Delivery implements AutoCloseable {
                 spool(backlog, backlog.waiting());
             } catch (IOException e) {
                 if (ofCluster) {
-                    // The last way to keep this WAL, so no file waits for another.
+                    // The archive is the last place to keep this WAL, so no file is held back.
                     var any = new Course(Integer.MAX_VALUE, TimelineHistory.EMPTY, 0, false);
                     var round = new DeliveryRound(commands, any, _ -> Answer.MISSING, () -> closed);
                     round.deliver(backlog.wal, backlog.waiting(), backlog.wal::markDone);
@@ -407,12 +415,13 @@ final class Delivery implements AutoCloseable {
         return DeliveryRound.missed(data, course, Spool.of(data, control).queue.waiting()).size();
     }
 
-    /// The server has shut down for a switchover, and may have left WAL to the agent.
+    /// Called when the server has shut down for a switchover. It may have left WAL for the agent to
+    /// archive.
     void handedOver() {
         handedOver = true;
     }
 
-    /// Archives what is left when the agent stops, because this host may never return.
+    /// Archives the remaining WAL when the agent stops, because this host may never return.
     ///
     /// @return why some WAL is not archived; empty if all is
     Optional<Finding> finish() throws InterruptedException {
@@ -447,7 +456,7 @@ final class Delivery implements AutoCloseable {
                 round.deliver(spool.queue, spool.queue.waiting(), spool::remove);
                 left.addAll(DeliveryRound.missed(data, course, spool.queue.waiting()));
             }
-            // With `always`, a server that keeps running does it.
+            // With archive_mode = always, a server that keeps running archives the backlog itself.
             if (instance.postmaster().find() == null || !commands.isAlways()) {
                 round.deliver(backlog.wal, backlog.waiting(), backlog.wal::markDone);
                 backlog.prune();

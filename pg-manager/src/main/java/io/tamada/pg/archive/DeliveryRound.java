@@ -18,19 +18,20 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// One pass over the files that wait for the archive, which does what the [ArchivePlan] says.
+/// One pass over the unarchived files, which archives, keeps or discards each as the [ArchivePlan]
+/// decides.
 final class DeliveryRound {
 
-    /// The archive may refuse one file and take the next. After this many segments it is taken to
-    /// be down.
+    /// After this many failed segments the archive is assumed to be down. A single failure does not
+    /// end the round, because the archive may refuse one file and accept the next.
     private static final int FAILURES_MAX = 3;
 
-    /// Takes a file off its queue.
+    /// Removes a file from its queue after it has been archived or discarded.
     interface Receipt {
         void settle(String name) throws IOException;
     }
 
-    /// Gives the plan its answers.
+    /// Finds out whether the archive has a file.
     interface Inquiry {
         Answer ask(String name) throws IOException, InterruptedException;
     }
@@ -42,7 +43,8 @@ final class DeliveryRound {
     private final Map<String, Answer> answers = new HashMap<>();
     private @Nullable String error;
 
-    /// @param ends is asked between two files, and does not stop a command
+    /// @param ends whether to end the round early; checked between files, so it does not stop a
+    ///     running command
     DeliveryRound(ArchiveCommands commands, Course course, Inquiry inquiry, BooleanSupplier ends) {
         this.commands = commands;
         this.course = course;
@@ -50,7 +52,7 @@ final class DeliveryRound {
         this.ends = ends;
     }
 
-    /// Returns the course by the local history of a timeline.
+    /// Returns the cluster's history according to the local history file of a timeline.
     static Course course(DataDirectory data, int timeline, boolean handedOver) {
         TimelineHistory history = timeline == 0 ? null : data.history(Timeline.of(timeline));
         return new Course(
@@ -60,7 +62,8 @@ final class DeliveryRound {
                 handedOver);
     }
 
-    /// Without `restore_command`, a segment counts as archived when this server has removed it.
+    /// Returns a lookup that runs `restore_command`. Without one, a segment is assumed to be
+    /// archived once this server has removed it.
     static Inquiry inquiry(DataDirectory data, ArchiveCommands commands, String restoreCommand) {
         return name -> {
             if (restoreCommand.isBlank()) {
@@ -76,8 +79,8 @@ final class DeliveryRound {
         };
     }
 
-    /// Returns the files among these that a restore of the cluster's history needs: not those that
-    /// only wait for a segment which the cluster is still using.
+    /// Returns those of the files that a restore of the cluster's history needs. A file is left out
+    /// if it is only held back until a segment that the cluster still uses is archived.
     static List<String> missed(DataDirectory data, Course course, List<String> waiting) {
         return waiting.stream()
                 .filter(name -> {
@@ -124,7 +127,8 @@ final class DeliveryRound {
         }
     }
 
-    /// Whether an archiver that works ahead may take every file that waits.
+    /// Whether all ready files may be archived now. Only then is it safe to use a command that
+    /// archives other ready files in advance.
     private boolean areAllDue(WalQueue queue, List<String> names) throws IOException {
         for (String name : names) {
             if (!(ArchivePlan.fate(name, isPlaceholder(queue, name), course, Answer.NOT_ASKED)

@@ -12,11 +12,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Keeps a promoted server from archiving its copy of a segment in which a stream ended. Another
-/// member may have archived that segment, so the archive would refuse the copy, and the archiver
-/// would never get past it.
+/// Prevents a promoted server from archiving its incomplete copy of a segment in which streaming
+/// ended. Another member may have archived that segment, so the archive would refuse the copy, and
+/// the archiver would be blocked forever.
 ///
-/// A failure must not prevent a promotion, and an archiver that is stuck raises its own alarm.
+/// A failure here is only logged: it must not prevent a promotion, and a blocked archiver raises
+/// its own alarm.
 final class IncompleteSegments {
 
     private static final System.Logger LOG = System.getLogger(IncompleteSegments.class.getName());
@@ -29,9 +30,9 @@ final class IncompleteSegments {
         timelines = new HistoryFiles(data);
     }
 
+    /// Marks segments as `.done` that a later timeline continues, or that precede an archived one.
     /// The last segment of a timeline or of a base backup may have no status file, and a primary
-    /// archives such a segment before it removes it. This marks those that a later timeline
-    /// continues, or that precede an archived one.
+    /// archives such a segment before it removes it.
     void beforePromotion() {
         WalQueue wal = new WalQueue(data.walDirectory());
         try {
@@ -51,8 +52,9 @@ final class IncompleteSegments {
         }
     }
 
-    /// A promotion archives the segment as `.partial`. If it has passed over a timeline number,
-    /// another server may have been promoted within the same segment.
+    /// Marks the `.partial` segment of a promotion as `.done` if a timeline number was skipped.
+    /// Another server may then have been promoted within the same segment, and archived a file of
+    /// that name.
     void afterPromotion() {
         // The promotion may have restored further segments.
         beforePromotion();
@@ -69,7 +71,8 @@ final class IncompleteSegments {
         }
     }
 
-    /// The newest timeline comes first.
+    /// Returns the names of the local segments in descending order, so the newest timeline comes
+    /// first.
     private List<String> segments() throws IOException {
         return timelines
                 .segments()

@@ -10,10 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Shows `archive_command` one file, with its `.ready` status and without any other.
+/// A temporary directory in which `archive_command` sees one file with its `.ready` status, and no
+/// other.
 ///
-/// pgBackRest's `archive-async` and WAL-G archive every file that is ready beside the one they are
-/// given. pgBackRest then also requires that status, and a place inside the data directory.
+/// pgBackRest's `archive-async` and WAL-G archive every ready file beside the one they are given.
+/// pgBackRest also requires the status file, and a path inside the data directory.
 final class Outbox implements AutoCloseable {
 
     private final ScratchDirectory scratch;
@@ -24,8 +25,9 @@ final class Outbox implements AutoCloseable {
         scratch = new ScratchDirectory(SideFile.OUTBOX.of(data.walDirectory(), name()));
     }
 
-    /// Removes those that a killed agent has left. Such a link may lead to a recycled segment,
-    /// which `pg_rewind` would overwrite with the source's file of the link's name.
+    /// Removes the directories that a killed agent has left. A hard link in one may refer to a
+    /// recycled segment, which `pg_rewind` would overwrite with the source's file of the link's
+    /// name.
     static void removeAll(DataDirectory data) throws IOException {
         FileTrees.each(
                 data.walDirectory(),
@@ -40,7 +42,8 @@ final class Outbox implements AutoCloseable {
         return String.valueOf(original.getFileName());
     }
 
-    /// Returns the path for the command. A link needs no room on a disk that unarchived WAL fills.
+    /// Puts the file into the directory, and returns the path to pass to the command. A hard link
+    /// is used if possible, because unarchived WAL may have filled the disk.
     Path fill() throws IOException {
         WalQueue queue = new WalQueue(scratch.path());
         Path file = queue.file(name());

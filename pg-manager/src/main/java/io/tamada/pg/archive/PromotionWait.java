@@ -11,8 +11,9 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 
-/// Takes one promotion through its dealings with the archive, which PostgreSQL asks for further WAL
-/// and for the timeline numbers that are taken. The [ArchivePlan] limits the wait.
+/// Handles the archive during one promotion. PostgreSQL runs `restore_command` for further WAL and
+/// for the history files of timeline numbers that are already used. The [ArchivePlan] limits how
+/// long that may take.
 public final class PromotionWait implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(PromotionWait.class.getName());
@@ -46,17 +47,18 @@ public final class PromotionWait implements AutoCloseable {
         plan = requests.beginPromotion(need, history.latency());
     }
 
-    /// Makes the promotion pass over these timeline numbers.
+    /// Makes the promotion skip these timeline numbers.
     public void skip(List<Timeline> timelines) throws IOException, InterruptedException {
         history.skip(timelines, Deadline.after(time, plan.limit()));
     }
 
-    /// Whether a standby that is not yet told to promote may get more WAL from the archive.
+    /// Whether the standby may still get WAL from the archive. Called before the promotion is
+    /// requested.
     public boolean mayDeliver() throws SQLException, InterruptedException {
         return reads && plan.mayDeliver(replayed(), time.nanos());
     }
 
-    /// Called before the server is told to promote.
+    /// Called just before the promotion is requested.
     public void open() throws SQLException, InterruptedException {
         incomplete.beforePromotion();
         if (reads) {
@@ -64,7 +66,8 @@ public final class PromotionWait implements AutoCloseable {
         }
     }
 
-    /// Ends the server's request if the archive has had its time. Called periodically.
+    /// Cancels the server's `restore_command` if the archive has exceeded its time limit. Called
+    /// periodically.
     public void enforce() throws IOException, SQLException, InterruptedException {
         RestoreScript.Run run = reads && plan.isOverdue(time.nanos()) ? script.running() : null;
         if (run == null) {

@@ -8,45 +8,48 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The part of the [ArchivePlan] that times a standby's requests. Nothing is given up before the
-/// standby has waited for [#FIRST]:
+/// The part of the [ArchivePlan] that decides when a standby's `restore_command` times out. No
+/// request is cancelled before the standby has waited for [#FIRST].
 ///
-/// - After a request that took too long, the standby's own WAL and its stream get a *turn*, in
-///   which it waits for no request. The time allowed then doubles, so that a slow archive still
-///   delivers the WAL that only it has.
-/// - After that much waiting for copies of complete segments that it has, it reads its own.
+/// - After a request has timed out, further requests are cancelled at once for a short period, so
+///   that the standby tries its local WAL and streaming. This is the *bypass period*. The timeout
+///   then doubles, so that a slow archive can still deliver WAL that only it has.
+/// - When the standby has waited that long in total for segments of which it has complete local
+///   copies, such requests are cancelled, and it reads the local copies.
 ///
-/// A standby that has missed a history file could take segments of an abandoned timeline. So it
-/// gets none until it asks for a history file again.
+/// A standby whose request for a history file was cancelled could restore segments of an abandoned
+/// timeline. So its requests for segments are cancelled until it requests a history file again.
 final class RequestLimit {
 
     static final Duration FIRST = Duration.ofSeconds(2);
 
-    /// A turn ends this long after the standby last asked for another file.
+    /// The bypass period ends this long after the standby last requested a different file.
     static final Duration TURN = Duration.ofSeconds(3);
 
-    /// The first limit of a standby without an upstream, for which the archive may be the only
+    /// The initial timeout for a standby without an upstream, for which the archive may be the only
     /// source of a later timeline.
     static final Duration FIRST_ALONE = Duration.ofSeconds(10);
 
-    /// A recovery that is kept on one timeline never asks for a history file again.
+    /// How long to wait for the next request for a history file. A recovery whose target is a fixed
+    /// timeline never makes one.
     static final Duration HISTORY_AWAITED = Duration.ofSeconds(30);
 
-    /// What the standby can do without the answer.
+    /// What the standby can do if the request is cancelled.
     enum Need {
         /// It has the complete segment.
         HAS_FILE,
 
-        /// It may get further with a stream.
+        /// It may make progress by streaming.
         HAS_UPSTREAM,
 
-        /// It may get further with its own WAL.
+        /// It may make progress with its local WAL.
         HAS_OWN_WAL,
 
         /// It has no other source.
         HAS_NOTHING,
 
-        /// It may draw a conclusion that cannot be undone, such as the end of its recovery.
+        /// It might take a step that cannot be undone, such as ending recovery. The request must
+        /// not be cancelled.
         NEEDS_ANSWER
     }
 
@@ -63,19 +66,20 @@ final class RequestLimit {
     private long sinceNanos;
     private long seenNanos;
 
-    /// Whether the limit has doubled since the last [#reset].
+    /// Whether the timeout has doubled since the last [#reset].
     boolean hasGrown() {
         return factor > 1;
     }
 
-    /// The standby was started, has a new upstream or its old one back, or streams.
+    /// Resets the timeout. Called when the standby starts, begins to stream, gets a new upstream,
+    /// or can reach its old one again.
     void reset() {
         factor = 1;
         waitedForCopiesNanos = 0;
         lastCopyGivenUp = "";
     }
 
-    /// Whether the next request may be given up as soon as it is seen.
+    /// Whether the next request may be cancelled as soon as it is seen.
     boolean isImpatient(long nowNanos) {
         return isTurn(nowNanos)
                 || hasMissedHistory(nowNanos)
@@ -86,7 +90,8 @@ final class RequestLimit {
         return !givenUpInTurn.isEmpty() && nowNanos - turnEndNanos < 0;
     }
 
-    /// Whether requests must be watched even if the standby has no other source.
+    /// Whether the last request for a history file was cancelled recently. Requests must then be
+    /// watched even if the standby has no other source.
     boolean hasMissedHistory(long nowNanos) {
         return missedHistory && nowNanos - turnEndNanos < HISTORY_AWAITED.toNanos();
     }
@@ -95,7 +100,7 @@ final class RequestLimit {
         return waitedForCopiesNanos >= FIRST.toNanos();
     }
 
-    /// Called repeatedly while the request runs.
+    /// Decides whether to cancel a request. Called repeatedly while it runs.
     Step next(Request request, Need need, long nowNanos) {
         if (running == null || running.process() != request.process()) {
             sinceNanos = nowNanos;
@@ -137,7 +142,8 @@ final class RequestLimit {
                 : new Step.Wait();
     }
 
-    /// A standby asks for a segment again if it could not read its own, and then needs the copy.
+    /// Cancels only the first request for each segment. A standby repeats the request if it could
+    /// not read its local copy, and then needs the archived one.
     private boolean givesUpCopy(String file) {
         if (!hasWaitedForCopies() || file.compareTo(lastCopyGivenUp) <= 0) {
             return false;

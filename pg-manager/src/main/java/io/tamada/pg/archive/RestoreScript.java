@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Finds and ends the runs of the [RestoreGate]'s script.
+/// Finds and cancels runs of the [RestoreGate] script, which wraps `restore_command`.
 final class RestoreScript {
 
     private static final Pattern COMMAND_LINE =
@@ -30,7 +30,7 @@ final class RestoreScript {
     private final Postmaster postmaster;
     private final Actions actions;
 
-    /// A server has no PID file in its first moments.
+    /// The postmaster that was last launched. It is kept here because it has no PID file at first.
     private volatile @Nullable OsProcess launched;
 
     RestoreScript(DataDirectory data, Postmaster postmaster, Actions actions) {
@@ -68,8 +68,8 @@ final class RestoreScript {
         end(run, Action.PROMOTE_WITHOUT_ARCHIVE, step.why(), true);
     }
 
-    /// Ends the request as one for a file that is not archived. It misses a script that has not yet
-    /// begun its command, so callers repeat it.
+    /// Cancels the request, so that the server treats the file as not archived. This has no effect
+    /// if the script has not started its command yet, so callers repeat it.
     private void end(Run run, Action action, String why, boolean journaled) throws IOException {
         var _ =
                 actions.perform(

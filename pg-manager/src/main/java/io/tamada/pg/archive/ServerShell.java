@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Prepares an `archive_command` or `restore_command` to run as the server would run it: in the
-/// data directory, with the server's environment, file mode mask and ignored `SIGPIPE`, and with
-/// its output in a file. A pipe would end a background child when the command exits.
+/// data directory, with the server's environment and umask, with `SIGPIPE` ignored, and with its
+/// output in a file. A pipe would kill a background child of the command once the command has
+/// exited.
 final class ServerShell {
     private static final Path NOWHERE = Path.of("/dev/null");
 
@@ -22,7 +23,7 @@ final class ServerShell {
     /// @param log the file for its output; null to discard that
     static Command command(
             DataDirectory data, String template, String name, Path file, @Nullable Path log) {
-        // Relative where PostgreSQL passes it so: commands rarely quote the path.
+        // Pass a relative path where PostgreSQL would, because commands rarely quote it.
         Path root = data.root();
         String line =
                 ArchiveCommands.fill(

@@ -14,9 +14,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/// Copies of files that wait for the archive. They are beside the data directory, where a rewind or
-/// a new clone leaves them, and apart by system identifier, so that they never reach the archive of
-/// another cluster.
+/// Holds copies of files that are not archived yet. The spool is beside the data directory, so it
+/// survives a rewind or a new clone. It has one subdirectory per system identifier, so that files
+/// never reach the archive of another cluster.
 final class Spool {
 
     private final Path root;
@@ -27,7 +27,7 @@ final class Spool {
         queue = new WalQueue(root.resolve(systemId.value()));
     }
 
-    /// Returns the spool for the present data.
+    /// Returns the spool for the system identifier of the current data.
     static Spool of(DataDirectory data, ControlFile controlFile)
             throws IOException, InterruptedException {
         ControlData control = controlFile.read(Binaries.QUICK);
@@ -37,7 +37,7 @@ final class Spool {
         return new Spool(data, control.systemId());
     }
 
-    /// Returns the number of files that wait.
+    /// Returns the number of files in the spool.
     int size() throws IOException {
         return queue.waiting().size();
     }
@@ -46,7 +46,8 @@ final class Spool {
         return SideFile.SPOOL.of(data.root());
     }
 
-    /// Copies files durably. They may take half of the free space.
+    /// Copies files into the spool and flushes them. Fails if they would use more than half of the
+    /// free space.
     void add(List<Path> files) throws IOException {
         DurableFiles.createDirectories(queue.statuses());
         if (files.stream().mapToLong(file -> file.toFile().length()).sum()

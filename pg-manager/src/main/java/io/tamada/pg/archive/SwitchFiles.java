@@ -11,11 +11,11 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// The files of an archive around one timeline switch.
+/// The archived files around one timeline switch.
 ///
-/// @param timeline the number of the timeline that began
-/// @param needed the history files and the last complete segment, without which a recovery ends
-///   there. Segments are archived in order, so any backlog includes that one
+/// @param timeline the number of the new timeline
+/// @param needed the history files and the last complete segment, without which a recovery ends at
+///     the switch. Segments are archived in order, so any backlog includes that segment
 /// @param earlier a sample of the segments before the switch, at doubling distances
 /// @param later the first segment of the new timeline
 record SwitchFiles(int timeline, List<String> needed, List<String> earlier, String later) {

@@ -18,7 +18,8 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
 
-/// Marks the segments for archiving that a primary has completed, but not marked.
+/// Creates the `.ready` file for segments that a primary has completed, but not marked for
+/// archiving.
 ///
 /// PostgreSQL writes a status file only after it has flushed the segment, and does not flush that
 /// file. So a crash or a power loss can leave a segment without one. A primary notices that only
@@ -35,13 +36,14 @@ final class UnmarkedSegments {
         this.commands = commands;
     }
 
-    /// For a stopped server. Does nothing unless it was this member's primary.
+    /// Marks the segments of a stopped server. Does nothing unless it last ran as this member's
+    /// primary.
     void mark() throws InterruptedException {
         mark(false);
     }
 
-    /// For a primary that has started. Only its recovery decides whether a segment that ends within
-    /// a record is complete, and that is how a crash during the flush leaves it.
+    /// Marks the segments of a primary that has started. A crash during a flush leaves a segment
+    /// that ends within a record, and only crash recovery decides whether that segment is complete.
     void markAfterStart() throws InterruptedException {
         mark(true);
     }
@@ -78,7 +80,7 @@ final class UnmarkedSegments {
         String prefix = String.format(Locale.ROOT, "%08X", timeline.value());
         List<String> statuses =
                 DataDirectory.names(wal.statuses(), name -> name.startsWith(prefix));
-        // Without any status file, this timeline is not archived.
+        // If the timeline has no status file at all, it was not being archived.
         ControlFile.Read read =
                 statuses.isEmpty() ? null : instance.control().readAll(Binaries.QUICK);
         if (read == null) {
@@ -101,7 +103,7 @@ final class UnmarkedSegments {
                 });
     }
 
-    /// In the order in which a running server changes these files.
+    /// Checks the files in the order in which a running server changes them, to avoid a race.
     private static boolean isUnmarked(WalQueue wal, String name) {
         return Files.notExists(wal.ready(name))
                 && Files.notExists(wal.statuses().resolve(name + ".done"))

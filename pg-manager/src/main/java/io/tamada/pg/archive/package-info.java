@@ -1,5 +1,5 @@
-/// The WAL archive: what a standby reads from it, what a former primary still owes it, and the
-/// alarms for both. [io.tamada.pg.archive.Archive] is the entry.
+/// The WAL archive: what a standby restores from it, what a former primary has yet to archive, and
+/// the alarms for both. The entry point is [io.tamada.pg.archive.Archive].
 @NullMarked
 package io.tamada.pg.archive;
 

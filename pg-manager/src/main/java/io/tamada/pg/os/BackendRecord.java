@@ -5,8 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/// Tells the lease guard which backend is the agent's own. Its title is like that of any session,
-/// and a priority that has been lowered cannot be raised again.
+/// Writes the PID of the agent's own backend to a file for the lease guard. The guard must not
+/// lower the priority of that backend, because it cannot be raised again, and the process title
+/// does not distinguish it from other sessions.
 ///
 /// Not thread-safe.
 public final class BackendRecord {

@@ -32,13 +32,14 @@ public final class Background implements AutoCloseable {
         return job;
     }
 
-    /// Called in every HA cycle, so it also retries the jobs that got no thread.
+    /// Returns the alarms of failing jobs. It is called in every HA cycle, so it also retries the
+    /// jobs for which no thread could be started.
     public List<Finding> problems() {
         jobs.forEach(Job::startPending);
         return jobs.stream().flatMap(job -> job.failure().stream()).toList();
     }
 
-    /// Lets no job start again. Work in progress continues, unless its owner
+    /// Prevents any job from starting again. Work in progress continues, unless its owner
     /// [interrupts][Job#interrupt] it.
     @Override
     public void close() {

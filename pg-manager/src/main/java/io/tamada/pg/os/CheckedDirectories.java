@@ -8,14 +8,15 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The directories that were found fit to be written to or emptied. That finding does not hold for
-/// a volume that is mounted on their paths later.
+/// Remembers the directories that were checked before being written to or emptied, and detects when
+/// their paths lead elsewhere. The check does not apply to a volume that is mounted on such a path
+/// later.
 public final class CheckedDirectories {
 
-    /// @param above the mount of the directory that holds the target
-    /// @param target the path without its symbolic links
-    /// @param pinned whether any other directory is a change. Otherwise a script may create it
-    ///   again.
+    /// @param above the mount of the target's parent directory
+    /// @param target the path with its symbolic links resolved
+    /// @param pinned whether any replacement of the directory is a change. If false, a script may
+    ///     delete and recreate it
     private record Seen(
             @Nullable FileId id,
             Mounts.Mount mount,
@@ -26,13 +27,13 @@ public final class CheckedDirectories {
     private final Map<Path, Seen> seen = new HashMap<>();
     private @Nullable String change;
 
-    /// Call this before the content of the directories is examined.
+    /// Remembers these directories. Call this before their content is examined.
     public synchronized void add(Collection<Path> directories) {
         directories.forEach(
                 directory -> seen.computeIfAbsent(directory, _ -> look(directory, false)));
     }
 
-    /// The same for an existing directory that nobody may replace, until [#unpin].
+    /// Like [#add], for an existing directory that must not be replaced at all until [#unpin].
     public synchronized void pin(Path directory) throws IOException {
         Seen now = look(directory, true);
         verify();
@@ -46,14 +47,14 @@ public final class CheckedDirectories {
                 (_, last) -> new Seen(last.id(), last.mount(), last.above(), last.target(), false));
     }
 
-    /// Declares that a path leads elsewhere.
+    /// Records that a path no longer leads to the directory that was checked.
     public synchronized void disown(Path directory) {
         change =
                 directory
                         + " is no longer the directory that was checked, as after a late mount; it is left as it is";
     }
 
-    /// Accepts what the paths lead to now.
+    /// Accepts the directories to which the paths lead now.
     public synchronized void renew() {
         seen.replaceAll((directory, _) -> look(directory, false));
     }

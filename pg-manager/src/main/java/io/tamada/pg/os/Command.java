@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// @param environment variables added to the agent's environment
 /// @param directory the working directory; null for the agent's
 /// @param lines receives each line of standard error as it arrives, where `\r` also ends a line;
-///   may be null
+///     may be null
 /// @param output receives each line of standard output in the same way
-/// @param setting the name of a user's command in the log; null for any other
+/// @param setting the name under which the output of a user-supplied command is logged; null for
+///     other commands
 public record Command(
         List<String> argv,
         Map<String, String> environment,

@@ -17,9 +17,9 @@ public record CommandResult(int exitCode, String out, String err) {
         return exitCode == 0;
     }
 
-    /// Whether the program has said nothing about its subject: it did not run or did not finish. A
-    /// shell exits with 126 or 127 if it cannot run a program, as does the dynamic linker, and with
-    /// more than 128 after a signal.
+    /// Whether the program did not run or did not finish, so that the exit code is not its answer.
+    /// A shell or the dynamic linker exits with 126 or 127 if it cannot run a program, and a shell
+    /// exits with more than 128 after a signal.
     public boolean isInconclusive() {
         return exitCode < 0 || exitCode >= 126;
     }

@@ -30,7 +30,8 @@ public final class CommandRunner {
     private static final int OUTPUT_BYTES_MAX = 512 * 1024;
     private static final int STOP_ROUNDS_MAX = 10;
 
-    /// Stands for the output of a user's command, which may hold a secret. Results are published.
+    /// Replaces the output of a user's command in its result. Results are published, and the output
+    /// may contain a secret.
     private static final String IN_THE_LOG = "its output is in the agent's log";
 
     private static final Duration GRACE = Duration.ofSeconds(10);
@@ -45,9 +46,9 @@ public final class CommandRunner {
                     .limit(1)
                     .toList();
 
-    /// Passes on the output of a user's command, and discards it once the agent has gone. Without
-    /// it, SIGPIPE would kill a helper that outlives the command, and an `on_stop` that outlives
-    /// the agent.
+    /// A process that forwards the output of a user's command, and discards it once the agent has
+    /// exited. Without it, SIGPIPE would kill a helper that outlives the command, and an `on_stop`
+    /// callback that outlives the agent.
     private static final List<String> RELAY =
             List.of(
                     "/bin/sh",
@@ -172,14 +173,14 @@ public final class CommandRunner {
                 new Output(both.getLast().getInputStream(), new ScriptLog(setting)));
     }
 
-    /// Starts a command, and leaves it to the caller.
+    /// Starts a command without waiting for it. The caller is responsible for the process.
     public Process start(Command command) throws IOException {
         return start(List.of(), command).process();
     }
 
     /// Removes the agent's own environment variables, which may contain secrets.
     public static void filter(Map<String, String> environment) {
-        // The launcher's limit is for the JVM alone.
+        // The launcher has set this limit only for the JVM.
         if (Boolean.getBoolean("tamada.own_arena_limit")) {
             environment.remove("MALLOC_ARENA_MAX");
         }
@@ -227,7 +228,7 @@ public final class CommandRunner {
                     .forEach(process -> process.signal(Signal.STOP));
             found = root.descendants().toList();
         }
-        // The children go first, so that none is left when the root's parent sees its end.
+        // Kill the children first, so that none is left when the root's parent sees it exit.
         List.copyOf(all).reversed().forEach(ProcessHandle::destroyForcibly);
     }
 
@@ -258,7 +259,7 @@ public final class CommandRunner {
                     String text = new String(buffer, 0, n, StandardCharsets.UTF_8);
                     synchronized (kept) {
                         kept.append(text);
-                        // The middle goes, because an error comes last.
+                        // Drop the middle of the output, because errors usually come last.
                         if (kept.length() > OUTPUT_BYTES_MAX) {
                             kept.replace(OUTPUT_BYTES_MAX / 2, OUTPUT_BYTES_MAX / 4 * 3, "\n");
                         }

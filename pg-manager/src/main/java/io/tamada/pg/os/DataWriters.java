@@ -31,7 +31,7 @@ public final class DataWriters {
     }
 
     /// Runs a program. If it fails or is cancelled, all its descendants are killed. If it succeeds,
-    /// it is finished, and its helpers are left alone: Spilo's runs until the standby streams.
+    /// they are left running: Spilo's helper, for example, runs until the standby streams.
     public CommandResult run(Command command) throws InterruptedException {
         try {
             return run(command, true);
@@ -41,10 +41,10 @@ public final class DataWriters {
         }
     }
 
-    /// The same, and kills the program, before it can clean up, if one of these directories
-    /// changes.
+    /// Runs a program, and kills it if one of these directories is replaced. The program gets no
+    /// chance to clean up, which could delete files of the new directory.
     ///
-    /// @throws IOException in that case
+    /// @throws IOException if a directory was replaced
     public CommandResult run(Command command, CheckedDirectories checked)
             throws IOException, InterruptedException {
         checked.verify();
@@ -73,7 +73,7 @@ public final class DataWriters {
         }
     }
 
-    /// The same for a program that must not be aborted: it keeps running after an interrupt.
+    /// Runs a program that must not be aborted: it keeps running after an interrupt.
     public CommandResult runToCompletion(Command command) throws InterruptedException {
         return run(command, false);
     }
@@ -101,7 +101,7 @@ public final class DataWriters {
         return result;
     }
 
-    /// Returns the processes that are left of the last program.
+    /// Returns the processes of the last program that are still running.
     public List<OsProcess> alive() {
         return recorded().map(ProcessFamily::members).orElse(List.of());
     }
@@ -122,7 +122,7 @@ public final class DataWriters {
                 .formatted(directory, process.pid());
     }
 
-    /// Kills what is left of the last program.
+    /// Kills the remaining processes of the last program.
     ///
     /// @return false if a process has survived, such as one that `sudo` has started
     public boolean kill() throws InterruptedException {

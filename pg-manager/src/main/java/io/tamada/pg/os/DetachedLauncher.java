@@ -50,7 +50,8 @@ public final class DetachedLauncher {
         }
     }
 
-    /// Whether the server does not get a variable that the agent's other programs get.
+    /// Whether a variable is removed from the server's environment, although the agent's other
+    /// programs get it.
     public static boolean withholds(String variable) {
         return variable.startsWith("KUBERNETES_");
     }

@@ -69,7 +69,7 @@ public final class FileTrees {
                 if (Path.of(Mounts.of(path).point()).equals(path.toRealPath())) {
                     return;
                 }
-                // It was copied from a mount point.
+                // This lost+found is only a copy of one from a mount point.
                 delete(found);
             }
         }

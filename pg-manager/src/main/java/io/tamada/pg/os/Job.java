@@ -21,7 +21,8 @@ public final class Job {
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(30);
     private static final int FAILURES_BEFORE_ALARM = 3;
 
-    /// A job that has not been started for this long after a failure is no longer needed.
+    /// The alarm expires this long after the last failure, because a job that is not started again
+    /// is no longer needed.
     private static final Duration ALARM_LASTS = Duration.ofMinutes(2);
 
     /// Work that runs once.
@@ -80,7 +81,7 @@ public final class Job {
         due = Deadline.after(time, delay);
     }
 
-    /// Brings the next run forward.
+    /// Makes the job due after this delay at the latest.
     public synchronized void dueWithin(Duration delay) {
         due = due.within(delay);
     }
@@ -104,8 +105,8 @@ public final class Job {
         }
     }
 
-    /// Runs the work now, or after the run in progress, and again until it succeeds. Later work
-    /// replaces it.
+    /// Runs the work now, or after the run in progress, and retries it until it succeeds. A later
+    /// request replaces it.
     public void request(Work work) {
         repeat(() -> {
             work.run();
@@ -113,7 +114,7 @@ public final class Job {
         });
     }
 
-    /// Runs the step until it ends. It replaces a step that is being repeated.
+    /// Repeats the step until it returns null. It replaces any step that is being repeated.
     public synchronized void repeat(Step step) {
         begin(() -> {
             try {
@@ -160,7 +161,7 @@ public final class Job {
         }
     }
 
-    /// @return null if the thread ends
+    /// Returns the next step to run; null if the thread should exit.
     private synchronized @Nullable Attempt take(@Nullable Attempt again) {
         Attempt step = isClosed() ? null : next != null ? next : again;
         next = null;
@@ -223,7 +224,7 @@ public final class Job {
         return thread == null;
     }
 
-    /// Ends the job, with the run in progress.
+    /// Closes the job, and interrupts the run in progress.
     public synchronized void interrupt() {
         closing.countDown();
         if (thread != null) {

@@ -19,8 +19,8 @@ public enum JobKind {
     /// Tests the data and WAL disks with a write.
     STORAGE_PROBE(ofSeconds(5)),
 
-    /// Limits the server's log, saves the lineage and the copies of the configuration files, and
-    /// looks for a pending restart.
+    /// Truncates the server's log, saves the lineage and the copies of the configuration files, and
+    /// checks for a pending restart.
     FILE_MAINTENANCE(ofSeconds(5)),
 
     /// On a primary with a spare standby: wakes the engine when a synchronous standby fails.
@@ -29,11 +29,11 @@ public enum JobKind {
     /// On a primary with logical consumers and a spare quorum standby: finds standbys that lag.
     CONSUMER_WATCH(ofSeconds(1)),
 
-    /// On a standby that does not stream: gives up a `restore_command` that takes too long.
+    /// On a standby that is not streaming: cancels a `restore_command` that takes too long.
     /// `ArchivePlan` sets the interval. A start and a change of the upstream also start this job.
     ARCHIVE_REQUESTS(ZERO),
 
-    /// Tries the upstream when [#ARCHIVE_REQUESTS] needs to know whether it is reachable.
+    /// Connects to the upstream when [#ARCHIVE_REQUESTS] needs to know whether it is reachable.
     UPSTREAM_ALIVE(ofSeconds(2)),
 
     // `PostgresManager.maintain` starts these when they are due, so at most once per HA cycle.
@@ -54,25 +54,27 @@ public enum JobKind {
     /// On a standby with copies of logical slots: compares them with the leader's slots.
     LOGICAL_SLOT_COPIES(ofSeconds(30)),
 
-    /// On a primary: looks for holes and foreign timelines in the archive.
+    /// On a primary: checks the archive for gaps, and for timelines that were created outside the
+    /// cluster.
     ARCHIVE_CHECK(ofMinutes(1)),
 
-    /// On a standby: asks the archive which timeline numbers are taken. A promotion asks again.
+    /// On a standby: asks the archive which timeline numbers are already used. A promotion asks
+    /// again.
     ARCHIVE_TIMELINES(ofMinutes(1)),
 
     /// On a standby leader that reads only the archive: finds out why it does not advance.
     ARCHIVE_SUPPLY(ofMinutes(1)),
 
-    /// While WAL is left from a change of roles: archives it.
+    /// Archives the WAL that was left unarchived at a change of roles.
     ARCHIVE_DELIVERY(ofSeconds(3)),
 
-    /// Looks for the saved WAL of lost commits; at once after WAL was saved, and in every cycle
-    /// while there is some.
+    /// Checks for the saved WAL of lost commits. It runs at once after WAL was saved, and in every
+    /// cycle while such WAL exists.
     SAVED_WAL(ofMinutes(1)),
 
     // `PostgresManager.maintain` starts these once, after an event.
 
-    /// Completes a start that has outlasted its task, and installs outdated configuration files.
+    /// Completes a start that has outlasted its task, and rewrites outdated configuration files.
     SETTLE_SERVER(ZERO),
 
     /// Updates the script around `restore_command` when the agent first sees a running server.
@@ -86,10 +88,10 @@ public enum JobKind {
 
     // An order or a task starts these, and does not wait for them.
 
-    /// Tries new settings, and installs them if they pass.
+    /// Validates new settings, and installs them if they pass.
     CONFIGURATION_TRIAL(ZERO),
 
-    /// Tries a changed replication login before it replaces a working one.
+    /// Tests changed replication credentials before they replace working ones.
     TRY_REPLICATION_LOGIN(ZERO),
 
     /// Installs the configuration of a primary after a promotion.
@@ -113,7 +115,7 @@ public enum JobKind {
     /// Flushes the removal of `tamada.copied`.
     COPY_MARK(ZERO),
 
-    // The module `node` starts these, because they need what only it knows.
+    // The module `node` starts these, because they need information that only it has.
 
     /// On a standby: fetches the segment that the leader archived last, until that has worked.
     ARCHIVE_ACCESS(ofMinutes(1)),

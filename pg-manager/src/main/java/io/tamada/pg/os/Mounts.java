@@ -14,7 +14,7 @@ public final class Mounts {
     private static final int LINKS_MAX = 8;
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
-    /// @param id is valid only while it is mounted
+    /// @param id the kernel's mount ID, which is valid only while the file system is mounted
     public record Mount(String id, String point) {
         public static final Mount UNKNOWN = new Mount("", "");
     }
@@ -47,7 +47,7 @@ public final class Mounts {
         }
     }
 
-    /// Returns the mount that has the path, or would get it if it were created.
+    /// Returns the mount that contains the path, or would contain it if it were created.
     public static Mount of(Path path) {
         try {
             String real = nearestExisting(path).toRealPath() + "/";
@@ -104,8 +104,8 @@ public final class Mounts {
                 .equals(Files.getAttribute(nearestExisting(other), "unix:dev"));
     }
 
-    /// Returns how many of so many bytes do not fit into a directory. It is 0 if the file system
-    /// may compress them.
+    /// Returns by how many bytes the given size exceeds the free space of a directory. Returns 0 if
+    /// the file system may compress data.
     public static long shortage(Path directory, long bytes) throws IOException {
         FileStore volume = Files.getFileStore(directory);
         return volume.type().matches("ext[234]|xfs|tmpfs")

@@ -109,7 +109,8 @@ public record OsProcess(long pid, long startTicks) {
         return entry("cwd");
     }
 
-    /// Returns a path to what an absolute path means to this process.
+    /// Returns a path through which the agent reaches the file that this process sees at an
+    /// absolute path.
     Path asSeen(Path absolute) {
         return entry("root" + absolute);
     }
@@ -320,8 +321,8 @@ public record OsProcess(long pid, long startTicks) {
                         .toList();
     }
 
-    /// Whether it waits with `epoll` until it can write, as it does for a socket whose peer has
-    /// stopped reading. Source: proc_pid_fdinfo(5).
+    /// Whether the process waits in `epoll` for a descriptor to become writable, as it does when
+    /// the peer of a socket has stopped reading. Source: proc_pid_fdinfo(5).
     public boolean waitsToWrite() {
         for (String number : Objects.requireNonNullElse(descriptors(), List.<String>of())) {
             try {
@@ -406,10 +407,11 @@ public record OsProcess(long pid, long startTicks) {
             return read(pid, _ -> true);
         }
 
-        /// Source: proc(5), `/proc/pid/stat`. The name is in parentheses and may hold any
-        /// character. A search reads this for every process on the host, during a switchover too.
+        /// Parses `/proc/pid/stat`; see proc(5). The name is in parentheses and may contain any
+        /// character. This must be fast, because a search calls it for every process on the host,
+        /// even during a switchover.
         ///
-        /// @return null also for a process with another name
+        /// @return null if the file cannot be read, or the process name does not match
         static @Nullable Stat read(long pid, Predicate<String> named) {
             try (InputStream in = new FileInputStream("/proc/" + pid + "/stat")) {
                 byte[] line = new byte[LINE_MAX];

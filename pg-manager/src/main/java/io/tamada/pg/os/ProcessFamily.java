@@ -34,7 +34,7 @@ record ProcessFamily(String token, @Nullable OsProcess leader) {
         if (leader == null) {
             return List.of();
         }
-        // The kernel reuses the number only after the whole session has ended.
+        // The kernel reuses the leader's PID only after the whole session has ended.
         OsProcess now = OsProcess.of(leader.pid());
         return now == null || now.equals(leader) ? OsProcess.inSession(leader.pid()) : List.of();
     }
@@ -89,7 +89,8 @@ record ProcessFamily(String token, @Nullable OsProcess leader) {
                         : null);
     }
 
-    /// Differs after a reboot and in a restarted container, where the PID means another process.
+    /// Identifies the set of PIDs. The value differs after a reboot and in a restarted container,
+    /// where a recorded PID belongs to another process.
     private static String pidSpace() {
         OsProcess init = OsProcess.of(1);
         return OsProcess.bootId() + "/" + (init == null ? 0 : init.startTicks());

@@ -9,7 +9,8 @@ public record ScratchDirectory(Path path) implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ScratchDirectory.class.getName());
     private static final long ROOM_BYTES = 1 << 20;
 
-    /// Creates one for a few small files, also when the disk of the temporary directory is full.
+    /// Creates a directory for a few small files. Uses shared memory if the disk of the temporary
+    /// directory is full.
     public static ScratchDirectory create(String prefix) throws IOException {
         Path usual = Path.of(System.getProperty("java.io.tmpdir"));
         boolean full =

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 
-/// Logs what one run of a user's command prints, within a bound. One thread at a time calls it.
+/// Logs a limited number of output lines from one run of a user's command. Not thread-safe.
 final class ScriptLog implements Consumer<String> {
     private static final System.Logger LOG = System.getLogger(ScriptLog.class.getName());
     private static final int LINES_MAX = 100;

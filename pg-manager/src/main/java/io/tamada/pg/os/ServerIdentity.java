@@ -90,7 +90,7 @@ public record ServerIdentity(OsProcess postmaster, FileId directory, long create
         return isChild(process) && (parent == null || !parent.isOneOf(programs));
     }
 
-    /// Whether the path leads to the data of this server.
+    /// Whether the path leads to the data directory of this server.
     public boolean isAt(Path path) {
         ServerIdentity there = of(postmaster, path);
         if (there == null) {
@@ -105,8 +105,9 @@ public record ServerIdentity(OsProcess postmaster, FileId directory, long create
                 && (there.directory.equals(directory) || !postmaster.isAlive());
     }
 
-    /// A server changes to its data directory during startup, and the path may lead elsewhere by
-    /// then.
+    /// Returns the updated identity of a postmaster that has changed its working directory. A
+    /// server enters its data directory during startup, and by then the path may lead to another
+    /// directory than at the launch.
     ///
     /// @return null unless the postmaster has moved to the directory that the path leads to
     public @Nullable ServerIdentity followedTo(Path path) {
@@ -114,8 +115,9 @@ public record ServerIdentity(OsProcess postmaster, FileId directory, long create
         return now != null && !now.directory.equals(directory) && now.isAt(path) ? now : null;
     }
 
-    /// Returns the live processes. After the postmaster has exited these are only its orphans,
-    /// because another server may get a directory with the same numbers.
+    /// Returns the live processes of this server. After the postmaster has exited these are only
+    /// its orphans, because the directory of another server may get the same device and inode
+    /// numbers.
     public Set<OsProcess> processes(Collection<String> programs) {
         Set<OsProcess> all = new HashSet<>();
         if (postmaster.isAlive()) {
@@ -130,7 +132,8 @@ public record ServerIdentity(OsProcess postmaster, FileId directory, long create
         return all;
     }
 
-    /// A failed file system reports no identity. Killing the orphan of another server does no harm.
+    /// Whether an orphan may belong to this server. On a failed file system its directory cannot be
+    /// identified, and it is then included: killing the orphan of another server does no harm.
     private boolean mayWorkHere(OsProcess orphan) {
         FileId own = FileId.of(orphan.directory());
         return own != null

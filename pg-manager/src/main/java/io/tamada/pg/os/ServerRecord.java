@@ -20,8 +20,8 @@ public record ServerRecord(ServerIdentity server, boolean detached) {
 
     private static final String DETACHED = "detached";
 
-    /// Returns what an earlier agent has left. If that record is lost, the process table still
-    /// shows a running server that the path no longer leads to.
+    /// Returns the record that an earlier agent has left. If that is lost, searches the process
+    /// table for a running server whose data directory is no longer at this path.
     public static @Nullable ServerRecord recall(Path dataDirectory, Collection<String> programs) {
         ServerRecord stored = read(RuntimeFiles.server(dataDirectory));
         if (stored != null && stored.server.postmaster().isAlive()) {
@@ -78,7 +78,7 @@ public record ServerRecord(ServerIdentity server, boolean detached) {
         Files.deleteIfExists(RuntimeFiles.server(dataDirectory));
     }
 
-    /// Replaces the file in one step.
+    /// Replaces the file atomically.
     public void write(Path file) throws IOException {
         String text =
                 String.format(

@@ -5,11 +5,11 @@ import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
 
-/// Waits for something that announces itself by no event.
+/// Polls for conditions that have no event to wait for.
 public final class Wait {
     private static final TimeSource TIME = new SystemTime();
 
-    /// @param <E> how the check can fail
+    /// @param <E> the exception that the check can throw
     @FunctionalInterface
     public interface Condition<E extends Exception> {
         boolean holds() throws E, InterruptedException;
@@ -17,9 +17,10 @@ public final class Wait {
 
     private Wait() {}
 
-    /// Checks a condition at once, and then at intervals. The last check follows the deadline.
+    /// Checks a condition at once, and then at intervals. The last check is made after the
+    /// deadline.
     ///
-    /// @return whether it holds
+    /// @return whether the condition holds
     public static <E extends Exception> boolean until(
             Deadline by, Duration interval, Condition<E> condition) throws E, InterruptedException {
         while (!condition.holds()) {
@@ -31,14 +32,14 @@ public final class Wait {
         return true;
     }
 
-    /// The same with a timeout.
+    /// Checks a condition at intervals, until it holds or the timeout expires.
     public static <E extends Exception> boolean until(
             Duration atMost, Duration interval, Condition<E> condition)
             throws E, InterruptedException {
         return until(Deadline.after(TIME, atMost), interval, condition);
     }
 
-    /// Lets time pass between two attempts, or two steps of a loop that has its own end.
+    /// Sleeps between two attempts, or between two steps of a loop that has its own exit condition.
     public static void pause(Duration duration) throws InterruptedException {
         Thread.sleep(duration);
     }
