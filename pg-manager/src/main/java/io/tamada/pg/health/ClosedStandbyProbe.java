@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reports a [ClosedStandby] as the standby that it is. Thread-safe.
+/// Reports a [ClosedStandby], which refuses connections, as a running standby and not as a server
+/// that is starting. Thread-safe.
 final class ClosedStandbyProbe {
     static final Finding PROBLEM =
             AlarmCode.STANDBY_REFUSES_QUERIES.finding(
@@ -44,7 +45,7 @@ final class ClosedStandbyProbe {
         this.fileState = fileState;
     }
 
-    /// Returns null unless the server is such a standby.
+    /// Returns the state of a standby that refuses connections; null if the server is not one.
     LocalPostgres.@Nullable Standby look() throws InterruptedException {
         Postmaster.Running running = instance.postmaster().find();
         ClosedStandby.Wal wal =
@@ -75,7 +76,8 @@ final class ClosedStandbyProbe {
                 null);
     }
 
-    /// The receiver may have gone on to a timeline that replay has not reached.
+    /// Whether there may be WAL of a later timeline. The WAL receiver can switch to a timeline that
+    /// replay has not reached.
     private static boolean mayHaveLaterWal(HistoryFiles histories, ClosedStandby.Wal wal) {
         try {
             return histories.newestWithWal() > wal.timeline().value();

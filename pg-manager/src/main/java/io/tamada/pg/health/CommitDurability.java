@@ -13,18 +13,19 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The defaults under which a commit does not wait for a standby. What a session sets for itself
-/// cannot be seen.
+/// Finds the defaults of `synchronous_commit` under which a commit does not wait for a standby. A
+/// value that a session sets for itself cannot be seen.
 ///
-/// A subscription has a default of its own, which is `off`. The publisher forgets what the
-/// subscriber has confirmed, so rows that a failover loses are never sent again.
+/// A subscription has its own default, which is `off`. The publisher discards what the subscriber
+/// has confirmed, so rows that a failover loses are never sent again.
 final class CommitDurability implements ServerCheck {
 
     private static final AlarmCode SUBSCRIPTION =
             AlarmCode.warning(
                     "subscription_not_synchronous", "Subscription does not wait for a standby");
 
-    /// Citus moves a shard with a subscription, and starts again after a failover.
+    /// Excludes the subscriptions with which Citus moves shards, because it restarts a move after a
+    /// failover.
     private static final String OF_SUBSCRIPTIONS =
             """
             UNION ALL
@@ -32,8 +33,8 @@ final class CommitDurability implements ServerCheck {
              WHERE subenabled AND subname !~ '^citus_shard_'\
             """;
 
-    /// The kinds of those defaults. They are published, so they have no names of roles or
-    /// databases.
+    /// Where such defaults are set, such as "a database". The list is published, so it contains no
+    /// names of roles or databases.
     private volatile @Nullable List<String> published;
 
     @Override
@@ -52,8 +53,8 @@ final class CommitDurability implements ServerCheck {
         observations.asynchronousCommit(published);
     }
 
-    /// Returns the quoted names of the enabled subscriptions that have `off`. One with `local` is
-    /// the user's choice.
+    /// Returns the quoted names of the enabled subscriptions whose `synchronous_commit` is `off`.
+    /// The value `local` is assumed to be deliberate.
     private List<String> read(Connection server, int version) throws SQLException {
         Set<String> scopes = new LinkedHashSet<>();
         List<String> subscriptions = new ArrayList<>();
@@ -70,7 +71,8 @@ final class CommitDurability implements ServerCheck {
         return subscriptions;
     }
 
-    /// A default of the agent's own role hides that of the server, so the files are read too.
+    /// The query also reads `pg_file_settings`, because a default of the agent's own role hides
+    /// that of the server.
     private static String query(int version) {
         return """
         SELECT DISTINCT scope, CASE WHEN lower(setting) <> 'local' THEN name END FROM (

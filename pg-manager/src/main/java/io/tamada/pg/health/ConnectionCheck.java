@@ -80,7 +80,7 @@ final class ConnectionCheck {
         job = background.job(JobKind.CONNECTION_CHECK);
     }
 
-    /// Null while the last attempt succeeded.
+    /// Returns the current failure; null if the last attempt succeeded.
     synchronized ServerHealth.@Nullable ConnectionFailure failure() {
         Failure known = finding;
         return known == null
@@ -99,13 +99,13 @@ final class ConnectionCheck {
         refusal = null;
     }
 
-    /// Brings the next attempt forward, because a reload can stop logins.
+    /// Makes the next attempt due soon, because a reload can block logins.
     synchronized void reloaded() {
         reloaded = true;
     }
 
-    /// Takes note of a probe. An attempt is due five times per `primary_start_timeout`, and more
-    /// often when a failure is suspected.
+    /// Records the result of a probe. An attempt is due five times per `primary_start_timeout`, and
+    /// more often when a failure is suspected.
     synchronized void update(OsProcess server, ClusterSettings cluster, boolean suspected) {
         long now = time.nanos();
         if (!server.equals(checked)) {
@@ -175,8 +175,8 @@ final class ConnectionCheck {
         }
     }
 
-    /// While the password is known to be refused, connects without sending it. That still shows a
-    /// postmaster that hangs.
+    /// Opens and closes a connection. While the password is known to be rejected, it connects
+    /// without sending it, which still detects a hung postmaster.
     private void logIn() throws SQLException {
         PasswordRefusal known = refusal;
         if (known != null && known.stands(access())) {
@@ -199,7 +199,7 @@ final class ConnectionCheck {
         Sql.Target local = logins.local();
         long file = LibpqDefaults.passwordFileVersion(local.role());
         if (sql.backendPid() == 0) {
-            // Asking would be another login. The probes try to open a session anyway.
+            // A query would need another login. The probes try to open a session anyway.
             return List.of(local, file);
         }
         try {
@@ -241,7 +241,8 @@ final class ConnectionCheck {
     private static FailedConnection.Since since(Sample before, Sample now, Usage postmaster) {
         return new FailedConnection.Since(
                 postmaster.isRunnable() || now.postmasterSwitches() != before.postmasterSwitches(),
-                // Load does not explain a wait for a lock.
+                // Activity does not count while a login waits for a lock, because load is then not
+                // the cause.
                 now.activity().workedSince(before.activity())
                         && now.processes().stream().noneMatch(ServerProcesses::isLoginLockedOut),
                 now.processes().stream()
@@ -250,7 +251,8 @@ final class ConnectionCheck {
                 now.processes().stream().anyMatch(ServerProcesses::isLoginWaiting));
     }
 
-    /// A deleted socket file blocks the agent, but not TCP clients.
+    /// Whether the server responds over TCP. A deleted socket file blocks the agent, but not TCP
+    /// clients.
     private boolean answersOverTcp() {
         Sql.Target tcp = logins.local(false);
         if (tcp.address().equals(logins.local().address())) {
@@ -263,8 +265,8 @@ final class ConnectionCheck {
         }
     }
 
-    /// Gives the postmaster something to do before the next sample. No further login is sent while
-    /// earlier ones are unanswered.
+    /// Opens a bare connection, so that a working postmaster runs before the next sample. A login
+    /// would not do that: none is sent while earlier ones are unanswered.
     private static void knock(ServerAddress address) {
         boolean unix = address.host().startsWith("/");
         try (SocketChannel channel =
@@ -276,7 +278,7 @@ final class ConnectionCheck {
                                     address.host() + "/.s.PGSQL." + address.firstPort())
                             : new InetSocketAddress(address.host(), address.firstPort()));
         } catch (IOException | UnresolvedAddressException _) {
-            // The next sample shows a postmaster that has not run.
+            // If the postmaster has not run, the next sample shows that.
         }
     }
 }

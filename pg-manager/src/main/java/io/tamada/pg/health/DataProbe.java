@@ -54,7 +54,9 @@ public final class DataProbe implements AutoCloseable {
                         changes::notifyListeners);
     }
 
-    /// @param history that of the running server's timeline
+    /// Updates the facts after a probe.
+    ///
+    /// @param history the history of the running server's timeline
     public void look(LocalPostgres seen, @Nullable TimelineHistory history)
             throws InterruptedException {
         origin.refresh();

@@ -4,8 +4,8 @@ import io.tamada.ha.model.ServerHealth.Cause;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What was observed when the agent could not connect to a running server, and what follows from
-/// it. A failure is attributed to the server only on positive evidence.
+/// The evidence from a failed connection attempt to a running server, and the cause that follows
+/// from it. A failure is attributed to the server only on positive evidence.
 ///
 /// @param stopped whether the postmaster has been stopped by a signal
 /// @param since what happened since the previous failed attempt; null if this is the first
@@ -40,11 +40,13 @@ public record FailedConnection(Ending error, boolean stopped, @Nullable Since si
         }
     }
 
-    /// @param alive whether the postmaster has run or wants to run
+    /// What happened since the previous failed attempt.
+    ///
+    /// @param alive whether the postmaster has run or is runnable
     /// @param worked whether the server's processes have used the CPU or the disk
     /// @param othersConnect whether a new session has appeared
     /// @param authenticating whether a backend is waiting in authentication, or for a lock during
-    ///   its login
+    ///     its login
     public record Since(
             boolean alive, boolean worked, boolean othersConnect, boolean authenticating) {}
 
@@ -53,8 +55,10 @@ public record FailedConnection(Ending error, boolean stopped, @Nullable Since si
         return cause(true) != cause(false);
     }
 
-    /// @param answersOverTcp whether the server responds there, as after its socket file was
-    ///   deleted
+    /// Returns the cause of the failure.
+    ///
+    /// @param answersOverTcp whether the server responds over TCP, as it does after its socket file
+    ///     was deleted
     /// @return null if another attempt is needed to decide
     public @Nullable Cause cause(boolean answersOverTcp) {
         return switch (error) {
@@ -79,8 +83,8 @@ public record FailedConnection(Ending error, boolean stopped, @Nullable Since si
         if (since.othersConnect || answersOverTcp) {
             return Cause.MONITORING_FAILS;
         }
-        // A login that has no answer was not refused: the host or an authentication server may be
-        // slow, or a catalog of this one database may be locked.
+        // An unanswered login is not a refusal: the host or an authentication server may be slow,
+        // or a catalog of this one database may be locked.
         return since.alive && since.authenticating ? Cause.MONITORING_FAILS : Cause.NOT_ACCEPTING;
     }
 }

@@ -121,7 +121,8 @@ final class HealthWatch {
             return null;
         }
         ProgressMeter current = meter;
-        // The agent's own flush is work too, although no process does it.
+        // Files that the agent flushes itself are progress too, although no child process does that
+        // work.
         long flushed = creation.flushedFiles();
         if (current == null || flushed != flushedFiles) {
             flushedFiles = flushed;
@@ -134,7 +135,8 @@ final class HealthWatch {
                 programs.isEmpty() ? "PostgreSQL" : programs.getFirst(), current.stalled());
     }
 
-    /// Sessions and WAL senders are excluded: they may be busy while the task is stalled.
+    /// Returns the processes whose activity is progress of the task. Sessions and WAL senders are
+    /// excluded: they may be busy while the task is stalled.
     private List<OsProcess> workers(RecoveryCourse course) {
         List<OsProcess> workers =
                 new ArrayList<>(

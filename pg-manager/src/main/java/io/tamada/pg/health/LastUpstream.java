@@ -26,10 +26,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The server that this member's standby streamed from before the agent started. With an empty DCS
-/// and no record of the cluster, it is the only trace of the primary.
+/// Remembers the server from which this member's standby streamed before the agent started. With an
+/// empty DCS and no record of the cluster, it is the only way to find the primary.
 ///
-/// A start without a leader erases `primary_conninfo`, so its address is kept in a file of three
+/// A start without a leader erases `primary_conninfo`, so the address is kept in a file of three
 /// lines: the scope, the member's name and the address. A restored backup, and a copy that runs
 /// under another scope or name, have no such upstream.
 public final class LastUpstream {
@@ -52,7 +52,8 @@ public final class LastUpstream {
         return upstream;
     }
 
-    /// Reads the data directory when it first has data, before the agent writes its configuration.
+    /// Reads the upstream the first time that the data directory has data, before the agent writes
+    /// its configuration.
     public void readOnce() {
         if (read || !instance.data().hasData()) {
             return;
@@ -70,7 +71,8 @@ public final class LastUpstream {
                         String.join("\n", lines) + "\n",
                         DurableFiles.permissionsIn(instance.data().root()));
             } else if (!standby) {
-                // It has been promoted since, or is a backup that may begin a new cluster.
+                // The server has been promoted since, or is a restored backup that may begin a new
+                // cluster.
                 Files.deleteIfExists(file);
             } else if (Files.exists(file)) {
                 lines = InputReader.stored(file).lines().toList();
@@ -121,15 +123,17 @@ public final class LastUpstream {
                                     .equals(SourceHistory.Identity.of(session).systemId()))
                     && (sources.refusal(address, session).isEmpty() || receivesWal(address, by));
         } catch (SQLException e) {
-            // A server without an access rule for this host does not have it as a member. One that
-            // is full, is starting or wants another password may well be the primary.
+            // If the server has no pg_hba.conf rule for this host, this host is not its member. A
+            // server that has no free connection, is starting or rejects the password may well be
+            // the primary.
             return !Sql.isUnanswered(e)
                     && !(e.getCause() instanceof UnknownHostException)
                     && !"28000".equals(e.getSQLState());
         }
     }
 
-    /// Only a role that may run SQL can tell, and Patroni needs no such login between standbys.
+    /// Whether the server has a WAL receiver. Returns true if that is unknown: the query needs a
+    /// role that may run SQL, and Patroni requires no such login between standbys.
     private boolean receivesWal(ServerAddress address, Deadline by) {
         Sql.Target target = logins.asRewind(address).withTimeout(by.remaining());
         try (RemoteSession session = logins.open(target)) {

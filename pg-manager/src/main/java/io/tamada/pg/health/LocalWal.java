@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Checks whether a stalled standby still has local WAL to replay, and which segment it needs next.
 final class LocalWal {
 
-    /// The startup process has a record but is not applying it yet.
+    /// A query for whether the startup process has a WAL record that it does not apply yet.
     private static final String HOLDS_BACK =
             """
             SELECT pg_is_wal_replay_paused() OR %s OR EXISTS (SELECT FROM pg_stat_activity
@@ -43,7 +43,7 @@ final class LocalWal {
         this.sql = sql;
     }
 
-    /// Whether replay rests in the middle of its WAL.
+    /// Whether replay is waiting although it has not reached the end of the local WAL.
     boolean hasMoreToReplay() {
         OsProcess startup = ServerProcesses.listedStartup(instance.postmaster());
         return (startup != null && OpenWal.segment(startup) != null && startup.isSleeping())
@@ -93,7 +93,7 @@ final class LocalWal {
                     ? "t".equals(sql.one(HOLDS_BACK))
                     : !instance.files().recoverySetting("recovery_min_apply_delay").isEmpty();
         } catch (SQLException e) {
-            // Before it is consistent, a server neither delays nor pauses.
+            // A server that is not consistent yet neither delays nor pauses replay.
             return !Sql.isStarting(e);
         }
     }

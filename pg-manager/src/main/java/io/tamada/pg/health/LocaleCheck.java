@@ -24,13 +24,13 @@ final class LocaleCheck implements ServerCheck {
 
     private static final System.Logger LOG = System.getLogger(LocaleCheck.class.getName());
 
-    /// How long a server that could not admit a login is left alone.
+    /// The delay before another attempt when the server was too busy to accept a login.
     private static final Duration RETRY = Duration.ofMinutes(5);
 
-    /// The key of what concerns all databases. No database has this name.
+    /// The map key for the results that concern all databases. No database has this name.
     private static final String CLUSTER = "";
 
-    /// Changes with the databases' locales.
+    /// A query whose result changes when the locales of the databases change.
     private static final String STATE =
             """
             SELECT string_agg(DISTINCT concat_ws(' ',
@@ -40,10 +40,10 @@ final class LocaleCheck implements ServerCheck {
     private static final String DATABASES =
             "SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate AND datconnlimit <> -2 ORDER BY 1";
 
-    /// What cannot be checked keeps its last result.
+    /// The results by database. A database that cannot be checked keeps its last result.
     private final Map<String, Locales> found = new TreeMap<>();
 
-    /// The databases that have had their login since the last reload, also if it was refused.
+    /// The databases in which a login was attempted since the last reload, even if it was refused.
     private final Set<String> visited = new HashSet<>();
 
     private int reloads;
@@ -93,7 +93,7 @@ final class LocaleCheck implements ServerCheck {
             visited.add(local.database());
             found.put(local.database(), Locales.ofCollations(session));
         } catch (SQLException e) {
-            // Other alarms report a server that admits nobody.
+            // Other alarms report a server that refuses all logins.
             return !isBusy(e);
         }
         for (String database : databases) {
@@ -103,7 +103,7 @@ final class LocaleCheck implements ServerCheck {
             try (Connection session = Sql.open(local.into(database))) {
                 found.put(database, Locales.ofCollations(session));
             } catch (SQLException e) {
-                // A login that waits for a lock keeps its connection slot, so no other follows it.
+                // A login that waits for a lock keeps its connection slot, so do not start another.
                 if (isBusy(e)) {
                     return false;
                 }

@@ -13,25 +13,27 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What the locales of the data need from this host, and what it lacks. WAL replay uses no locale,
-/// so a standby that lacks one, or sorts differently, streams like any other.
+/// The result of checking that this host has the locales that the data needs, in the right
+/// versions. WAL replay uses no locale, so a standby that lacks one, or sorts differently, still
+/// streams normally.
 ///
-/// The findings are published, so they name locales, and no databases or collations.
+/// The findings are published, so they name locales, but not databases or collations.
 ///
-/// @param unversioned whether a locale depends on the C library, and has no recorded version
+/// @param unversioned whether a locale depends on the C library and has no recorded version
 record Locales(List<Finding> findings, boolean unversioned) {
-    /// What PostgreSQL raises for a locale that it cannot load, and for ICU in a build without it.
+    /// The SQLSTATEs that PostgreSQL raises for a locale that it cannot load, and for ICU in a
+    /// build without it.
     private static final Set<String> UNUSABLE = Set.of("22023", "0A000", "XX000");
 
-    /// The row as JSON has the columns that only some versions have.
+    /// The query converts each row to JSON, to read columns that exist only in some versions.
     private static final String DATABASES =
             """
             SELECT min(d.oid::bigint), datcollate, datctype, coalesce(j->>'datlocale', j->>'daticulocale', datcollate::text), j->>'datcollversion'
             FROM pg_database d, to_jsonb(d) j WHERE datallowconn AND datconnlimit <> -2 GROUP BY 2, 3, 4, 5 ORDER BY 1\
             """;
 
-    /// `initdb` imports every locale of its host, so only those in use count. `pg_depend` omits the
-    /// built-in ones, such as `unicode`.
+    /// Selects only the collations that are in use, because `initdb` imports every locale of its
+    /// host. `pg_depend` omits the built-in ones, such as `unicode`.
     private static final String COLLATIONS =
             """
             SELECT c.oid, collnamespace::regnamespace::text || '.' || quote_ident(collname),
@@ -41,7 +43,8 @@ record Locales(List<Finding> findings, boolean unversioned) {
               JOIN pg_collation c ON c.oid = used.id AND collname NOT IN ('default', 'C', 'POSIX'), to_jsonb(c) j ORDER BY 1\
             """;
 
-    /// A session that has once failed to load a locale never finds it, so this needs a new one.
+    /// Checks the locales of all databases. The session must be new, because one that has failed to
+    /// load a locale never finds it later.
     static Locales ofDatabases(Connection server) throws SQLException {
         List<Finding> findings = new ArrayList<>();
         boolean unversioned = false;
@@ -106,7 +109,8 @@ record Locales(List<Finding> findings, boolean unversioned) {
         return locale.equals("C") || locale.equals("POSIX");
     }
 
-    /// `C.UTF-8` sorts by code point.
+    /// Whether the sort order depends on a library. That of `C.UTF-8` does not: it sorts by code
+    /// point.
     private static boolean sortsByLibrary(String locale) {
         return !isBuiltIn(locale) && !locale.startsWith("C.");
     }

@@ -45,7 +45,7 @@ final class MissingWalDetector {
     private final Changes changes;
     private @Nullable Wait wait;
 
-    /// The wait about which the source should be asked, according to the last probe.
+    /// The stall to investigate at the source, according to the last probe; null if there is none.
     private @Nullable Wait toExamine;
 
     private @Nullable Result finding;
@@ -72,6 +72,8 @@ final class MissingWalDetector {
     /// @param error why it cannot stream; null if unknown
     record Diagnosis(@Nullable String gone, boolean delayed, @Nullable String error) {}
 
+    /// A period in which the standby has not advanced.
+    ///
     /// @param furthest the furthest segment at which recovery was seen; null if it was seen at none
     private record Wait(@Nullable String furthest, Source source, long sinceNanos) {}
 
@@ -160,7 +162,8 @@ final class MissingWalDetector {
         }
     }
 
-    /// Asks the source if the last probe calls for it. Returns immediately.
+    /// Requests the segment from the source, if the last probe has found a stall. Returns
+    /// immediately.
     synchronized void maintain() {
         Wait due = toExamine;
         toExamine = null;
@@ -169,9 +172,9 @@ final class MissingWalDetector {
         }
     }
 
-    /// Returns the wait to investigate at the source now; null if no check is due.
+    /// Returns the stall to investigate at the source now; null if no check is due.
     ///
-    /// @param segment where recovery is now; null if unknown
+    /// @param segment the segment that recovery is reading; null if unknown
     private synchronized @Nullable Wait due(@Nullable String segment, Source source) {
         long now = instance.time().nanos();
         Wait known = wait;

@@ -9,11 +9,12 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.stream.Collectors;
 
-/// Recognizes the pause that PostgreSQL 14 and later begins when a parameter is lower than on the
-/// primary. The server writes the primary's value to the control file before it pauses.
+/// Detects that replay is paused because a parameter is lower than on the primary, as in PostgreSQL
+/// 14 and later. The server writes the primary's value to the control file before it pauses.
 record ParameterPause(ControlFile control, KeptSession sql) {
 
-    /// Returns false if that is not known in time.
+    /// Whether a parameter is lower than on the primary. Returns false if that cannot be determined
+    /// before the deadline.
     boolean isInEffect(Deadline by) throws InterruptedException {
         try {
             ControlFile.Read read = control.readAll(by.remaining());

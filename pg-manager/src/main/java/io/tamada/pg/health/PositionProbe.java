@@ -19,7 +19,8 @@ final class PositionProbe {
 
     private final SqlProbe probe = new SqlProbe();
 
-    /// The HA loop uses the same session, and must not queue behind many requests.
+    /// Allows one query at a time. The HA loop uses the same session, and must not wait behind many
+    /// requests.
     private final Semaphore turn = new Semaphore(1, true);
 
     private final DataDirectory data;
@@ -82,7 +83,8 @@ final class PositionProbe {
                 seen.sourceEnd());
     }
 
-    /// A standby fetches the history file of a timeline before its WAL.
+    /// Whether the standby may have switched to a later timeline. It fetches the history file of a
+    /// timeline before its WAL.
     private boolean mayHaveLeft(@Nullable Timeline timeline) {
         return timeline == null
                 || new HistoryFiles(data).newest(timeline.value()) > timeline.value();

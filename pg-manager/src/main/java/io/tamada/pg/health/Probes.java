@@ -33,11 +33,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at the server, and keeps what the checks around each look have found.
+/// Probes the server, runs the checks that accompany each probe, and keeps their results.
 public final class Probes {
 
-    /// @param asked what the server itself has shown
-    /// @param seen its state for the policy, for which the files may say more
+    /// The result of one probe.
+    ///
+    /// @param asked the state that the server itself has reported
+    /// @param seen the state for the policy, which may be completed from the server's files
     /// @param orphans whether children of a dead postmaster are left
     public record Look(LocalPostgres asked, LocalPostgres seen, boolean orphans) {}
 
@@ -57,7 +59,7 @@ public final class Probes {
 
     private volatile Result last = new Result(false, false, false, false, false, null, null);
 
-    /// What the last look has found besides the state of the server.
+    /// What the last probe has found besides the state of the server.
     private record Result(
             boolean isPrimary,
             boolean passwordRejected,
@@ -67,7 +69,7 @@ public final class Probes {
             @Nullable Lsn redo,
             @Nullable WalShortage walShortage) {}
 
-    /// @param runner the server's, whose commands count as the progress of a task
+    /// @param runner the runner whose commands are counted as progress of the current task
     /// @param editedFiles returns the configuration files that somebody else has changed
     public Probes(
             Background background,
@@ -155,7 +157,7 @@ public final class Probes {
         return new Look(asked, seen, probed.orphans());
     }
 
-    /// Starts the background checks that the last look calls for. Returns immediately.
+    /// Starts the background checks that are due after the last probe. Returns immediately.
     public void maintain() {
         walDetector.maintain();
         health.maintain();
@@ -221,7 +223,7 @@ public final class Probes {
         return last.passwordRejected();
     }
 
-    /// Returns what the periodic checks of the running server have seen.
+    /// Returns the results of the periodic checks of the running server.
     public MemberObservations observations() {
         ServerAnswers.Details details = answers.last();
         return checks.observations(last.isPrimary() && !details.asynchronousDefaults()).toBuilder()

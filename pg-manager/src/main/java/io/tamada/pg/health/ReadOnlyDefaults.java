@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the defaults under which the server refuses writes as a primary. The agent's sessions turn
-/// the parameter off, so it is read from the files and the catalog. A read-only role is normal, and
-/// counts only if it owns a database.
+/// Finds the settings of `default_transaction_read_only` under which the server refuses writes as a
+/// primary. The agent's sessions turn the parameter off, so it is read from the files and the
+/// catalog. A read-only role is normal, and is reported only if it owns a database.
 final class ReadOnlyDefaults implements ServerCheck {
     private static final String PARAMETER = "default_transaction_read_only";
 
@@ -38,7 +38,8 @@ final class ReadOnlyDefaults implements ServerCheck {
             """
                     .formatted(PARAMETER);
 
-    /// For what the parameter is on. These are published, so they have no names.
+    /// Where the parameter is on, such as "a database". The list is published, so it contains no
+    /// names.
     private volatile @Nullable List<String> published;
 
     /// The file that has turned the parameter on; empty if none has.
@@ -56,8 +57,8 @@ final class ReadOnlyDefaults implements ServerCheck {
         return true;
     }
 
-    /// A standby is left to the verdict, which compares it with its primary and knows whether it
-    /// could be promoted.
+    /// Reports findings only on a primary. The cluster's verdict judges a standby, because it can
+    /// compare it with the primary and knows whether it could be promoted.
     @Override
     public List<Finding> run(CheckedServer server) throws SQLException {
         List<Finding> found =
@@ -71,7 +72,7 @@ final class ReadOnlyDefaults implements ServerCheck {
         observations.readOnly(published);
     }
 
-    /// Returns the defaults of the whole server that the member's configuration does not ask for.
+    /// Returns findings for server-wide defaults that do not come from the member's configuration.
     ///
     /// @param conf the file that the agent writes
     private synchronized List<Finding> read(Connection server, ServerSettings settings, Path conf)

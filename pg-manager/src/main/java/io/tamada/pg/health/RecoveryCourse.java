@@ -2,11 +2,12 @@ package io.tamada.pg.health;
 
 import org.jspecify.annotations.Nullable;
 
-/// Tells a recovery that gets further from one that repeats itself. Both use the CPU and the disk:
-/// the postmaster begins recovery again after each crash, and a standby that lacks WAL reads its
-/// last segment and runs `restore_command` again and again.
+/// Distinguishes a recovery that makes progress from one that is in a loop. Both use the CPU and
+/// the disk: the postmaster restarts recovery after each crash, and a standby that lacks WAL keeps
+/// reading its last segment and running `restore_command`.
 final class RecoveryCourse {
-    /// A task may start the server twice, and one crash need not recur.
+    /// How often recovery may start without making progress. A task may start the server twice, and
+    /// a single crash need not recur.
     private static final int STARTS_MAX = 3;
 
     private static final int WAITS_MAX = 2;

@@ -15,7 +15,7 @@ final class ReplayTime {
     private static final Duration WINDOW = Duration.ofSeconds(30);
     private static final Duration STEP = Duration.ofSeconds(1);
 
-    /// Stands for a replay that does not advance.
+    /// The estimate for a replay that does not advance.
     private static final long SECONDS_MAX = Duration.ofDays(1).toSeconds();
 
     /// @param seconds the estimate at that time
@@ -26,9 +26,10 @@ final class ReplayTime {
 
     private volatile @Nullable Backlog backlog;
 
-    /// Called by one thread at a time.
+    /// Records the result of a probe. Not thread-safe.
     ///
-    /// @param heldBack whether replay waits for something that a promotion ends
+    /// @param heldBack whether replay is held back by a delay or a query, which a promotion would
+    ///     end
     void update(LocalPostgres seen, boolean heldBack, long nowNanos) {
         if (!(seen instanceof LocalPostgres.Standby standby)
                 || heldBack

@@ -15,8 +15,8 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/// Reads the certificate that the server presents, which is not the one in its file between a
-/// renewal and the next reload. Nothing is sent over the connection, so any certificate is
+/// Reads the certificate that the server presents. Between a renewal and the next reload, it
+/// differs from the one in the file. Nothing is sent over the connection, so any certificate is
 /// accepted.
 final class ServedCertificate implements X509TrustManager {
 

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the answer of a running server into its state.
+/// Converts the result of the SQL probe into the state of the running server.
 final class ServerAnswers {
 
     private @Nullable TimelineHistory history;
@@ -36,10 +36,10 @@ final class ServerAnswers {
     private boolean reloaded;
     private volatile Details last = new Details(false, false, false, false, Lsn.ZERO, List.of());
 
-    /// What an answer shows besides the state of the server.
+    /// What the SQL probe shows besides the state of the server.
     ///
     /// @param asynchronousDefaults whether there is a default under which commits may not wait for
-    ///   a standby
+    ///     a standby
     /// @param recoveryConflict whether replay waits for a query
     /// @param delaysReplay whether there is a `recovery_min_apply_delay`
     /// @param bypassesGate whether the standby runs without the [RestoreGate]
@@ -107,7 +107,8 @@ final class ServerAnswers {
         return seen;
     }
 
-    /// Whether the server has loaded its files since the last call, whoever told it to.
+    /// Whether the server has reloaded its configuration since the last call, whoever requested
+    /// that.
     boolean takeReload() {
         boolean was = reloaded;
         reloaded = false;
@@ -197,10 +198,10 @@ final class ServerAnswers {
         if (primaryConninfo(facts).isEmpty() && expectsSource) {
             upstream = Upstream.none();
         } else if (isOverridden(facts)) {
-            // The policy then orders the source again, which restores the settings.
+            // With an unknown upstream, the policy orders it again, which restores the settings.
             upstream = null;
         }
-        // Checked now, so that a promotion need not wait for it.
+        // Check the checkpointer now, so that a promotion need not wait for that.
         String _ = effectiveNames(facts.synchronous().standbyNames());
         Timeline timeline = timelines.of(facts, restoresFromArchive(facts));
         boolean hasReplayedOwn =

@@ -34,7 +34,7 @@ final class ServerCertificates implements ServerCheck {
         return AlarmCode.CERTIFICATE_EXPIRED.id();
     }
 
-    /// It connects only after the server has loaded its files.
+    /// Connects to read the server's certificate only after a start or a reload.
     @Override
     public List<Finding> run(CheckedServer server)
             throws SQLException, IOException, GeneralSecurityException {
@@ -82,7 +82,7 @@ final class ServerCertificates implements ServerCheck {
                 .toList();
     }
 
-    /// A file that cannot be used shows in the login that needs it.
+    /// Returns no certificates for an unusable file. The login that needs the file reports that.
     private static List<X509Certificate> read(Path file) {
         try (InputStream in = new ByteArrayInputStream(InputReader.bytes(file))) {
             return CertificateFactory.getInstance("X.509").generateCertificates(in).stream()

@@ -30,6 +30,6 @@ interface ServerCheck {
         return false;
     }
 
-    /// Adds what the last run has seen, for the verdict to compare between the members.
+    /// Adds the results of the last run, which the cluster's verdict compares between the members.
     default void addTo(MemberObservations.Builder observations) {}
 }

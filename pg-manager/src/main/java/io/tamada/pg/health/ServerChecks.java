@@ -37,17 +37,19 @@ import org.jspecify.annotations.Nullable;
 /// schedule, and the doctor runs them [once][#once]. Thread-safe.
 public final class ServerChecks {
 
-    /// The delay after a change, which keeps the session free during a promotion. It is also the
-    /// interval of a check whose finding may be transient.
+    /// The delay before checks run after a change, which keeps the session free during a promotion.
+    /// It is also the interval of a check whose finding may be transient.
     private static final Duration SOON = Duration.ofSeconds(2);
 
-    /// Long enough for standbys to connect after a start or a promotion.
+    /// How long a transient finding must last before it is reported. This is enough for standbys to
+    /// connect after a start or a promotion.
     private static final Duration GRACE = Duration.ofSeconds(15);
 
-    /// One failure is expected when the server stops or is busy during a check.
+    /// How long a check must keep failing before that is reported. One failure is expected when the
+    /// server stops or is busy during a check.
     private static final Duration FAILURE_GRACE = JobKind.SERVER_CHECKS.interval().multipliedBy(3);
 
-    /// Lists causes before their consequences.
+    /// Returns all checks, those for causes before those for their consequences.
     private static List<ServerCheck> list(Supplier<List<Path>> editedFiles) {
         return Stream.<ServerCheck>concat(
                         Stream.of(ServerCondition.values()),
@@ -88,7 +90,7 @@ public final class ServerChecks {
         private final ServerCheck check;
         private Deadline due = Deadline.after(time, SOON);
 
-        /// Each finding, and from when it is reported.
+        /// The current findings, each with the time from which it is reported.
         private Map<Finding, Deadline> findings = Map.of();
 
         private boolean completed;
@@ -180,7 +182,7 @@ public final class ServerChecks {
         MemberObservations.Builder observations = MemberObservations.builder();
         for (ServerCheck check : list(List::of)) {
             Result result = Result.of(check, server);
-            // One look cannot tell whether a transient condition lasts.
+            // A single run cannot show whether a transient condition lasts.
             result.findings()
                     .forEach(found ->
                             findings.add(
@@ -196,7 +198,7 @@ public final class ServerChecks {
         return new Report(findings, observations.build());
     }
 
-    /// Takes note of a probe.
+    /// Records the result of a probe.
     public synchronized void update(LocalPostgres seen) {
         stalled = stalls.update(seen, time.nanos());
         LocalPostgres.Server server = seen.running();
@@ -232,7 +234,7 @@ public final class ServerChecks {
         }
     }
 
-    /// Brings all checks forward, because the server has loaded its files.
+    /// Makes all checks due soon, because the server has reloaded its configuration.
     public synchronized void reloaded() {
         reloads++;
         entries.forEach(entry -> entry.due = entry.due.within(SOON));
@@ -279,10 +281,10 @@ public final class ServerChecks {
         }
     }
 
-    /// Returns the checks that completed last time, and what they have seen.
+    /// Returns which checks completed last time, and their results.
     ///
-    /// @param noDefaults whether the last probe has ruled out a default that weakens
-    ///   `synchronous_commit`, which settles that question before the first check
+    /// @param noDefaults whether the last probe found no default that weakens `synchronous_commit`.
+    ///     That result is then published even before the check for it has run
     public synchronized MemberObservations observations(boolean noDefaults) {
         MemberObservations.Builder all = MemberObservations.builder().stalledStandbys(stalled);
         Set<String> completed = new LinkedHashSet<>();

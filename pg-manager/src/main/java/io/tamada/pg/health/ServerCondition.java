@@ -18,12 +18,14 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The ways in which a running server can differ from its configuration, or fail at its job,
-/// without any order failing. Each query returns one sentence per difference.
+/// The checks that consist of SQL queries. They find a running server that differs from its
+/// configuration or fails at its job, although no order has failed. Each query returns one message
+/// per problem.
 enum ServerCondition implements ServerCheck {
 
-    /// With an invalid line in any file, a reload applies nothing or skips that line, and the next
-    /// start fails. A parameter that only needs a restart is reported as a pending restart.
+    /// Finds invalid lines in the configuration files. With such a line, a reload applies nothing
+    /// or skips it, and the next start fails. A parameter that only needs a restart is reported as
+    /// a pending restart instead.
     FILES(
             AlarmCode.warning("configuration_file_invalid", "Configuration file is invalid"),
             "correct the file and run tamadactl reload; PostgreSQL would not start with it") {
@@ -40,7 +42,8 @@ enum ServerCondition implements ServerCheck {
         }
     },
 
-    /// `ALTER SYSTEM` takes precedence over `postgresql.conf`, and is copied to new standbys.
+    /// Finds parameters that `ALTER SYSTEM` overrides. It takes precedence over `postgresql.conf`,
+    /// and is copied to new standbys.
     PARAMETERS(
             AlarmCode.warning("parameter_overridden", "Parameter is overridden"),
             "run ALTER SYSTEM RESET for it and reload, or put the value into postgresql.parameters") {
@@ -63,7 +66,7 @@ enum ServerCondition implements ServerCheck {
                     var running =
                             new RunningValue(
                                     rows.getString(2), rows.getString(3), rows.getString(4));
-                    // The values are not quoted, because a command may contain a password.
+                    // The message omits the values, because a command may contain a password.
                     if (!running.matches(rows.getString(6))) {
                         found.add(
                                 "the configured value of "
@@ -77,8 +80,9 @@ enum ServerCondition implements ServerCheck {
         }
     },
 
-    /// One invalid line makes a reload keep all the old rules. A line that was parsed can have a
-    /// harmless error, such as `hostssl` without SSL.
+    /// Finds invalid lines in `pg_hba.conf` and `pg_ident.conf`. One such line makes a reload keep
+    /// all the old rules. A line that was parsed can have a harmless error, such as `hostssl`
+    /// without SSL.
     ACCESS_RULES(
             AlarmCode.warning("access_rules_not_loaded", "Access rules are not loaded"),
             "correct the line and run tamadactl reload; until then the previous rules apply, and with an invalid pg_hba.conf PostgreSQL would not start") {
@@ -110,8 +114,8 @@ enum ServerCondition implements ServerCheck {
         }
     },
 
-    /// A primary refuses writes shortly before an ID wraps around. PostgreSQL warns from the same
-    /// age on, but only in its log and to the clients.
+    /// Finds transaction and multixact IDs near wraparound, shortly before which a primary refuses
+    /// writes. PostgreSQL warns from the same age on, but only in its log and to the clients.
     WRAPAROUND(
             AlarmCode.warning("wraparound_near", "Primary refuses writes"),
             "end old transactions, prepared transactions and unused slots, then run VACUUM in the databases with the highest age(datfrozenxid) or mxid_age(datminmxid)") {
@@ -127,7 +131,8 @@ enum ServerCondition implements ServerCheck {
         }
     },
 
-    /// A standby that is refused shows nowhere on its source, except as an inactive slot.
+    /// Finds that `max_wal_senders` is exhausted. On its source, the only sign of a refused standby
+    /// is an inactive slot.
     WAL_SENDERS(
             AlarmCode.warning("wal_senders_exhausted", "All WAL senders are in use"),
             "increase max_wal_senders and restart all members, or disconnect a consumer in pg_stat_replication") {
@@ -144,8 +149,8 @@ enum ServerCondition implements ServerCheck {
         }
     },
 
-    /// The statistics miss a command that hangs or is not found, so a queue that stands still
-    /// counts too.
+    /// Finds that archiving fails. `pg_stat_archiver` misses a command that hangs or is not found,
+    /// so a queue that does not advance is reported too.
     ARCHIVING(
             AlarmCode.ARCHIVING_FAILED,
             "correct archive_command or repair the archive; the PostgreSQL log has the error. Until then WAL accumulates, and backups lack the latest commits") {
@@ -171,8 +176,9 @@ enum ServerCondition implements ServerCheck {
         }
     },
 
-    /// PostgreSQL never archives what it writes meanwhile. A restored cluster that does not set
-    /// `archive_mode` at all may have lost its dynamic configuration.
+    /// Finds that `archive_mode` is unintentionally off. PostgreSQL never archives the WAL that it
+    /// writes meanwhile. A restored cluster that does not set `archive_mode` at all may have lost
+    /// its dynamic configuration.
     ARCHIVE_MODE(
             AlarmCode.ARCHIVING_OFF,
             "configure archiving, run tamadactl restart CLUSTER --rolling, and take a base backup; if this cluster must not archive, set archive_mode to off") {
@@ -194,8 +200,8 @@ enum ServerCondition implements ServerCheck {
         }
     },
 
-    /// Covers every slot, whoever manages it. WAL up to `max_wal_size`, and since the last redo
-    /// point, is on the disk anyway.
+    /// Finds slots that retain much WAL, whoever manages them. WAL up to `max_wal_size`, and since
+    /// the last redo point, is on the disk anyway.
     SLOTS(
             AlarmCode.SLOT_RETAINS_WAL,
             "let its consumer catch up; only if it is gone for good, remove the slot; max_slot_wal_keep_size sets a limit") {
@@ -219,7 +225,8 @@ enum ServerCondition implements ServerCheck {
         }
     },
 
-    /// The placeholder of strict mode is left to the verdict, which knows the members.
+    /// Finds that too few synchronous standbys are connected. The placeholder name of
+    /// `synchronous_mode_strict` is left to the cluster's verdict, which knows the members.
     SYNCHRONOUS_STANDBYS(
             AlarmCode.COMMITS_BLOCKED,
             "start these standbys, or correct synchronous_standby_names") {
@@ -236,8 +243,9 @@ enum ServerCondition implements ServerCheck {
         }
     },
 
-    /// The sentence names one commit, so it lasts only while that commit waits. PostgreSQL 9.6 does
-    /// not show this wait, and `track_activities = off` hides when it began.
+    /// Finds commits that wait for a synchronous standby. The message names one commit, so the
+    /// finding lasts only while that commit waits. PostgreSQL 9.6 does not show this wait, and
+    /// `track_activities = off` hides when it began.
     COMMITS(
             AlarmCode.COMMITS_WAITING,
             "check the disk, the network and the WAL replay of the synchronous standbys") {
@@ -254,7 +262,8 @@ enum ServerCondition implements ServerCheck {
         }
     },
 
-    /// A failover slot gives its consumer no change until every listed slot has confirmed it.
+    /// Finds slots in `synchronized_standby_slots` that block logical decoding. A failover slot
+    /// sends no change to its consumer until every listed slot has confirmed it.
     DECODING(
             AlarmCode.warning("logical_decoding_blocked", "Logical decoding is blocked")
                     .after(AlarmCode.SHORT_GRACE),
@@ -277,8 +286,9 @@ enum ServerCondition implements ServerCheck {
         }
     },
 
-    /// A minor update can bring this list, and only the consumer gets the error. A standby's copy
-    /// of a slot is advanced without its plugin. A former primary has an empty list on purpose.
+    /// Finds logical slots whose plugin is not in `output_plugin_libraries`. A minor update can
+    /// introduce that parameter, and only the consumer gets the error. A standby's copy of a slot
+    /// is advanced without its plugin. A former primary has an empty list on purpose.
     PLUGINS(
             AlarmCode.warning("output_plugin_not_allowed", "Output plugin is not allowed"),
             "add the plugin to output_plugin_libraries in postgresql.parameters") {

@@ -10,14 +10,15 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what the verdict and the other members compare, such as what this server would do as the
-/// primary. It has no findings of its own.
+/// Reads facts that the cluster's verdict and the other members compare, such as whether this
+/// server would archive WAL and offer TLS as the primary. It has no findings of its own.
 final class ServerFacts implements ServerCheck {
 
     private static final String APPLY_DELAY = "recovery_min_apply_delay";
 
-    /// An old segment may have expired. A backup history file is archived after the segment whose
-    /// name it begins with. A command without a placeholder, such as `/bin/true`, discards the WAL.
+    /// A query for the last archived segment. It ignores an old segment, which may have expired,
+    /// and a command without a placeholder, such as `/bin/true`, which discards the WAL. A backup
+    /// history file is archived after the segment with whose name it begins.
     private static final String LAST_ARCHIVED =
             """
             SELECT left(last_archived_wal, 24) FROM pg_stat_archiver
@@ -74,8 +75,9 @@ final class ServerFacts implements ServerCheck {
         return Values.scaled(value, Values.MICROS, 1000).orElse(0) > 0 ? value : null;
     }
 
-    /// The version changes when a role has been altered, and when an edited file of access rules is
-    /// loaded. Before PostgreSQL 11, a file outside the data directory cannot be examined.
+    /// Returns a value that changes when the replication or rewind role is altered, and when an
+    /// edited `pg_hba.conf` or `pg_ident.conf` is loaded. Before PostgreSQL 11, a file outside the
+    /// data directory cannot be examined.
     private static @Nullable String accessVersion(CheckedServer server) throws SQLException {
         String query =
                 """

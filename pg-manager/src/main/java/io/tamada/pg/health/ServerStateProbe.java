@@ -112,8 +112,8 @@ final class ServerStateProbe {
         boolean crashed = run.hasCrashed();
         sql.drop();
         walDetector.reset();
-        // They could still acknowledge a commit, so the server counts as stopped only once they are
-        // fenced.
+        // Children of a dead postmaster could still acknowledge a commit, so the server is reported
+        // as stopped only after they are killed.
         orphans = instance.postmaster().hasOrphans();
         if (orphans) {
             return unseen(true, "the postmaster has exited, but its children are still running");
@@ -168,7 +168,8 @@ final class ServerStateProbe {
                 read == null ? null : read.control(), wasPrimary(), elapsed, problem);
     }
 
-    /// Processes are running, but the data directory does not show their state.
+    /// Returns the state for a server whose processes are running, but cannot be examined through
+    /// the data directory.
     private LocalPostgres unseen(boolean wasPrimary, String problem) {
         return new LocalPostgres.Unresponsive(
                 null, wasPrimary, run.seenUnresponsive(instance.time().nanos()), problem);

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Finds the standbys that lack WAL and acknowledge nothing. Behind a firewall that drops packets,
-/// both ends call such a connection `streaming` until their timeouts.
+/// Finds the standbys that are behind and acknowledge no WAL. Behind a firewall that drops packets,
+/// both ends show such a connection as `streaming` until their timeouts expire.
 final class StalledStandbys {
     private static final Duration LIMIT = Duration.ofSeconds(5);
 

@@ -42,7 +42,8 @@ final class StandbyTimeline {
         if (recovery.receiver() != null
                 && recovery.receiver().sourceEnd() != null
                 && recovery.receiver().timeline() > 0) {
-            // While a segment is sent again, the receiver may be on a timeline whose WAL it lacks.
+            // While a segment is being sent again, the receiver may be on a timeline of which the
+            // standby has no WAL yet.
             timeline =
                     recovery.received().isBefore(recovery.replayed())
                             ? new HistoryFiles(data)

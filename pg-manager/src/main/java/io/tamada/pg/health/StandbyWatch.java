@@ -16,9 +16,9 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Wakes the engine when a synchronous standby disconnects, or keeps commits waiting behind another
-/// standby. It polls only on a primary in synchronous mode that has a standby to spare, and costs
-/// far less than an HA cycle.
+/// Wakes the engine when a synchronous standby disconnects, or keeps commits waiting while another
+/// standby is ahead of it. It polls only on a primary in synchronous mode that has a spare standby,
+/// and costs far less than an HA cycle.
 final class StandbyWatch {
     private static final Duration INTERVAL = JobKind.STANDBY_WATCH.interval();
 
@@ -34,7 +34,7 @@ final class StandbyWatch {
 
     private volatile @Nullable Target target;
 
-    /// Where commits waited at the last poll; null if they did not.
+    /// The position of the standby for which commits waited at the last poll; null if none waited.
     private volatile @Nullable String blockedAt;
 
     StandbyWatch(Background background, KeptSession session, Changes changes) {
@@ -47,7 +47,7 @@ final class StandbyWatch {
         return target != null && blockedAt != null;
     }
 
-    /// Takes note of a probe, which may end the polling.
+    /// Records the result of a probe, which may end the polling.
     void update(LocalPostgres seen, ClusterSettings cluster) {
         Target wanted = null;
         if (seen instanceof LocalPostgres.Primary primary
@@ -69,7 +69,7 @@ final class StandbyWatch {
         target = wanted;
     }
 
-    /// Starts the polling if the last probe calls for it.
+    /// Starts the polling if the last probe found a spare standby.
     void maintain() {
         if (target != null) {
             job.repeat(this::poll);
@@ -111,7 +111,8 @@ final class StandbyWatch {
                 .formatted(alsoWaits);
     }
 
-    /// Before PostgreSQL 10 the wait has no event, so a flush that is behind stands for it.
+    /// Before PostgreSQL 10 there is no wait event for this, so commits are assumed to wait if a
+    /// synchronous standby's flush position is behind.
     private Sample sample(int version) throws SQLException {
         String query =
                 OldNames.in(

@@ -46,7 +46,8 @@ final class StoppedProbe {
                 run.startFailure());
     }
 
-    /// Returns null if the file is damaged, or if a host fault says why it is unknown.
+    /// Reads the control file. Returns null if it is damaged, or if it cannot be examined, which is
+    /// recorded as a host fault.
     private @Nullable ControlData controlOfStopped(Deadline within) throws InterruptedException {
         try {
             ControlData read = instance.control().read(within.remaining());
@@ -60,7 +61,7 @@ final class StoppedProbe {
         }
     }
 
-    /// Forgets the faults of the host that concern only a stopped server.
+    /// Clears the host faults that concern only a stopped server.
     void left() {
         hostFaults.record(HostFaults.Subject.CONTROL_FILE, null);
         hostFaults.record(HostFaults.Subject.START, null);

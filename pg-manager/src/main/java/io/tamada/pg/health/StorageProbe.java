@@ -188,8 +188,8 @@ final class StorageProbe implements AutoCloseable {
         }
     }
 
-    /// Writes and syncs one block. The file is unlinked immediately, and the directory cannot be
-    /// repopulated while the name exists.
+    /// Writes and syncs one block. The file is unlinked immediately, and no clone or bootstrap can
+    /// begin while its name exists.
     private void write(Path place) throws IOException {
         Path file = SideFile.STORAGE_PROBE.of(place);
         FileChannel channel = creation.unlessFilling(() -> openUnnamed(file));

@@ -21,13 +21,15 @@ final class WalSpace {
     private static final long RETAINED_MIN = 64L << 20;
     private static final Duration ANSWER = Duration.ofMillis(500);
 
-    /// Only the end of a checkpoint removes WAL. Until then a primary writes up to `max_wal_size`,
-    /// and a standby may receive more.
+    /// The free space that is needed, as a multiple of `max_wal_size`. WAL is removed only at the
+    /// end of a checkpoint. Until then a primary writes up to `max_wal_size`, and a standby may
+    /// receive more.
     private static final int RESERVE_FACTOR = 2;
 
     private WalSpace() {}
 
-    /// @return null if there is room, no such slot, or no answer
+    /// @return null if there is enough space, no slot retains old WAL, or the server does not
+    ///     respond
     static @Nullable WalShortage shortage(
             DataDirectory data, KeptSession sql, LocalPostgres seen, @Nullable Lsn redo) {
         LocalPostgres.Server server = seen.running();
@@ -68,7 +70,8 @@ final class WalSpace {
         }
     }
 
-    /// @param oldestSlot the `restart_lsn` of the slots whose position in a probe does not show it
+    /// @param oldestSlot the oldest `restart_lsn` of the logical and temporary slots, which a probe
+    ///     does not show
     private record Limits(
             long maxWalBytes, long segmentBytes, long keepBytes, @Nullable Lsn oldestSlot) {}
 

@@ -24,15 +24,17 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a slow or lost quorum standby from holding up logical consumers. Commits do not wait for
-/// it, so nothing else would notice it soon. Polls only on a primary with such consumers and a
-/// standby to spare.
+/// Prevents a slow or lost quorum standby from blocking the consumers of logical slots. Commits do
+/// not wait for that standby, so nothing else would notice it soon. Polls only on a primary that
+/// has such consumers and a spare standby.
 final class ConsumerWatch {
 
-    /// Also how far a standby may lag.
+    /// The polling interval, which is also how long a standby may lag.
     private static final Duration INTERVAL = JobKind.CONSUMER_WATCH.interval();
 
-    /// Consumers wait for an invalidated slot forever. They wait only in PostgreSQL 17 and later.
+    /// Selects the positions of the active slots. Invalidated slots are left out, because consumers
+    /// would wait for them forever. The query needs PostgreSQL 17, before which consumers do not
+    /// wait.
     private static final String FLUSHED =
             "SELECT slot_name::text, restart_lsn::text FROM pg_replication_slots WHERE active AND restart_lsn IS NOT NULL AND invalidation_reason IS NULL";
 
@@ -48,10 +50,10 @@ final class ConsumerWatch {
     /// @param quorum null unless there is something to poll for
     private record Probed(@Nullable List<String> ahead, @Nullable RequiredStandbys quorum) {}
 
-    /// Only the job uses it.
+    /// Only the background job accesses this field.
     private QuorumPace pace = QuorumPace.START;
 
-    /// @param passOver is told the slots that are behind
+    /// @param passOver receives the slots that are behind, for which consumers should not wait
     ConsumerWatch(
             Background background,
             KeptSession sql,
@@ -64,7 +66,7 @@ final class ConsumerWatch {
         this.passOver = passOver;
     }
 
-    /// Takes note of a probe that was answered.
+    /// Records the result of a successful SQL probe.
     void answered(SqlProbe.Facts facts, ClusterSettings cluster) {
         RequiredStandbys required = RequiredStandbys.parse(facts.synchronous().standbyNames());
         Consumers consumers =

@@ -12,13 +12,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Which consumers of a primary's logical slots wait for its synchronous standbys.
+/// Divides a primary's logical slots by whether their consumers wait for the synchronous standbys.
 ///
-/// A consumer asks the next primary for the changes after the last position that it has got. If
-/// that primary has less WAL, the consumer skips new commits up to there, without an error.
+/// After a failover, a consumer asks the new primary for the changes after the last position that
+/// it received. If that primary has less WAL, the consumer skips new commits up to that position,
+/// without an error.
 ///
-/// @param waiting the slots whose consumers get only WAL that a failover keeps
-/// @param ahead the other slots that outlive a failover
+/// @param waiting the slots whose consumers receive only WAL that survives a failover
+/// @param ahead the other slots that survive a failover, whose consumers can get ahead of the
+///     standbys
 record Consumers(List<String> waiting, List<String> ahead) {
 
     /// @param withOption the slots with the option `failover`
@@ -48,7 +50,8 @@ record Consumers(List<String> waiting, List<String> ahead) {
         return new Consumers(List.copyOf(waiting), List.copyOf(ahead));
     }
 
-    /// Returns the slots that are ahead if the server serves them as a standby, where none waits.
+    /// Returns the slots whose consumers can get ahead when this server is a standby. That is all
+    /// of them, because a standby makes no consumer wait.
     List<String> aheadInRecovery() {
         return Stream.concat(waiting.stream(), ahead.stream()).sorted().toList();
     }

@@ -18,15 +18,17 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/// Advances a standby's copies of logical slots beside the HA loop, with one login per database.
-/// Each step decodes WAL, so it can take any time.
+/// Advances a standby's copies of logical slots in the background, with one connection per
+/// database. Advancing decodes WAL, so it can take arbitrarily long.
 final class CopyAdvancer {
 
-    /// Enough for a few slots, so that the next probe sees them advanced.
+    /// How long the caller waits. This is enough for a few slots, so that the next probe sees their
+    /// new positions.
     private static final Duration BRIEF_WAIT = Duration.ofMillis(100);
 
-    /// A timeout closes the connection, which fails the database's other slots too, and the server
-    /// goes on decoding. So it is only for a server that will never respond.
+    /// The timeout is very long, and only for a server that will never respond. It closes the
+    /// connection, which fails the database's other slots too, while the server continues to
+    /// decode.
     private static final Duration TIMEOUT = Duration.ofHours(6);
 
     private final Logins logins;
@@ -40,9 +42,9 @@ final class CopyAdvancer {
         job = background.job(JobKind.ADVANCE_LOGICAL_SLOTS);
     }
 
-    /// Replaces the work that has not begun.
+    /// Starts to advance these copies. Replaces any earlier request that has not begun.
     ///
-    /// @return why some of these copies could not be advanced last time
+    /// @return the errors from the last attempt to advance them
     List<String> advance(List<AdvanceCopy> copies, Deadline by) throws InterruptedException {
         Set<String> names = copies.stream().map(AdvanceCopy::slot).collect(Collectors.toSet());
         failures.keySet().retainAll(names);
@@ -69,7 +71,8 @@ final class CopyAdvancer {
         }
     }
 
-    /// After a promotion the slot belongs to its consumer.
+    /// Advances a copy only while the server is in recovery. After a promotion the slot belongs to
+    /// its consumer.
     private void advanceOne(Connection there, AdvanceCopy copy) throws SQLException {
         String name = Sql.literal(copy.slot());
         String position = Sql.literal(copy.position().toString());

@@ -38,8 +38,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Verifies that a standby's copies of logical slots would work after its promotion.
 ///
-/// A copy needs its catalog rows, as [CopyProof] decides; its [SlotSnapshots], which one made by
-/// Patroni or an earlier release may lack; and the same options as the leader's slot.
+/// A copy needs three things: its catalog rows, which [CopyProof] checks; its [SlotSnapshots],
+/// which a copy made by Patroni or an earlier release may lack; and the same options as the
+/// leader's slot.
 final class CopyCheck {
 
     private static final Duration RECHECK_INTERVAL = JobKind.LOGICAL_SLOT_COPIES.interval();
@@ -59,7 +60,8 @@ final class CopyCheck {
 
     private CopyProof proof = CopyProof.NONE;
 
-    /// The leader's slot that had this standby's feedback when it was last asked.
+    /// The physical slot on the leader that received this standby's `hot_standby_feedback` at the
+    /// last query.
     private String feedbackSlot = "";
 
     /// The unverified copies at the last probe.
@@ -87,8 +89,9 @@ final class CopyCheck {
         rechecks = background.job(JobKind.LOGICAL_SLOT_COPIES);
     }
 
-    /// Takes note of a probe. Without `sync_replication_slots`, a copy that PostgreSQL has made can
-    /// be neither advanced nor dropped.
+    /// Records the result of a probe, and finds the outdated copies. Without
+    /// `sync_replication_slots`, a copy that PostgreSQL has made can be neither advanced nor
+    /// dropped.
     ///
     /// @param permanent the slots that every member should have
     synchronized void answered(SqlProbe.Facts facts, List<String> permanent) {
@@ -116,7 +119,8 @@ final class CopyCheck {
     synchronized Map<String, SlotFacts> marked(
             Map<String, SlotFacts> slots, Set<String> permanent, @Nullable Timeline timeline) {
         proof = proof.on(timeline);
-        // A new leader's slot may have the option of this copy.
+        // Forget the differences of unverified copies: on a new leader, the slot's failover option
+        // may match again.
         otherFailover.retainAll(proof.verified());
         Map<String, SlotFacts> marked = proof.marked(slots, permanent);
         unverified =
@@ -196,7 +200,8 @@ final class CopyCheck {
         return RETAINED + SqlProbe.invalidated(instance.data().version().number());
     }
 
-    /// Fetches the snapshot of a copy that lacks it.
+    /// Whether a copy has the snapshot that decoding needs. Fetches it from the leader if it is
+    /// missing.
     private boolean canDecode(RemoteSession primary, String slot, Lsn restart)
             throws IOException, SQLException {
         if (SlotSnapshots.exists(instance.data(), restart)) {
@@ -215,7 +220,7 @@ final class CopyCheck {
         return true;
     }
 
-    /// Has verified copies checked again now and then. Returns immediately.
+    /// Starts the periodic recheck of verified copies if it is due. Returns immediately.
     synchronized void maintain(LocalPostgres seen) {
         Upstream leader = proof.leader();
         Set<String> verified = proof.verified();
@@ -229,8 +234,10 @@ final class CopyCheck {
         }
     }
 
-    /// A copy with another `two_phase` would decode wrongly, and one that PostgreSQL is to replace
-    /// is in its way. Any other still works until it has been copied again.
+    /// Compares the options of the verified copies with the leader's slots. A copy is dropped if
+    /// `two_phase` differs, because it would decode wrongly, or if it prevents PostgreSQL from
+    /// synchronizing the slot. With any other difference it still works until it has been copied
+    /// again.
     private void recheck(Upstream leader, String feedback, Set<String> verified, int version)
             throws SQLException {
         ServerAddress address = RecoverySettings.address(leader, instance.settings());
@@ -264,7 +271,8 @@ final class CopyCheck {
         differInFailover(SlotChanges.differing(verified, ownFailover, leadersFailover));
     }
 
-    /// A slot that has been copied since the comparison is no longer verified.
+    /// Records the copies whose `failover` option differs. Skips a slot that was copied again since
+    /// the comparison, and so is no longer verified.
     private synchronized void differInFailover(List<String> names) {
         otherFailover.clear();
         names.stream().filter(proof.verified()::contains).forEach(otherFailover::add);
@@ -284,7 +292,7 @@ final class CopyCheck {
         }
     }
 
-    /// Returns columns of this server's logical slots as one text, by name.
+    /// Returns the given columns of this server's logical slots as one text per slot, by slot name.
     private Map<String, String> ofOwnSlots(String columns) throws SQLException {
         return sql.call(session -> {
             Map<String, String> values = new HashMap<>();

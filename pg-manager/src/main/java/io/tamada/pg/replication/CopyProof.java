@@ -10,16 +10,18 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a standby knows about the catalog rows that its copies of logical slots need.
+/// Tracks whether the primary retains the catalog rows that a standby's copies of logical slots
+/// need.
 ///
 /// Decoding old changes requires old catalog rows. The primary's own slots retain them, but as
 /// those slots advance, vacuum removes rows that a lagging copy still needs. The rows are retained
-/// for the copies too once the standby's feedback has reached its physical slot on the primary.
+/// for the copies too once the standby's `hot_standby_feedback` has reached its physical slot on
+/// the primary.
 ///
 /// @param timeline the standby's timeline; null if none is known yet
-/// @param leader the leader that was asked; null if none was
+/// @param leader the leader that was queried; null if none was
 /// @param horizon the oldest `catalog_xmin` of the leader's logical slots when this standby's
-///   feedback was first seen. Rows before it may be gone
+///     feedback was first seen. Older rows may have been removed
 /// @param verified the copies that would work after a promotion
 public record CopyProof(
         @Nullable Timeline timeline,
@@ -33,29 +35,29 @@ public record CopyProof(
         verified = Set.copyOf(verified);
     }
 
-    /// Returns the proof after a probe. A new timeline has a new leader, which retains nothing for
-    /// this standby until its feedback arrives there.
+    /// Returns the state after a probe. It is reset on a new timeline, whose leader retains nothing
+    /// for this standby until its feedback arrives there.
     ///
-    /// @param seen null if unknown
+    /// @param seen the standby's timeline; null if unknown
     public CopyProof on(@Nullable Timeline seen) {
         return seen == null || seen.equals(timeline)
                 ? this
                 : new CopyProof(seen, null, null, Set.of());
     }
 
-    /// Returns the proof after slots have been copied. Feedback may have lapsed while they were
-    /// missing, so the horizon is found again.
+    /// Returns the state after slots have been copied. Feedback may have stopped while they were
+    /// missing, so the horizon must be determined again.
     public CopyProof copied(Collection<String> names) {
         Set<String> others = new HashSet<>(verified);
         others.removeAll(names);
         return new CopyProof(timeline, leader, null, others);
     }
 
-    /// Returns the proof after a leader's answer. It restarts with another leader, and while there
-    /// is no feedback.
+    /// Returns the state after a query to the leader. It is reset if the leader has changed, and
+    /// while there is no feedback.
     ///
     /// @param kept the `catalog_xmin` that the leader retains for this standby; null until feedback
-    ///   has arrived
+    ///     has arrived
     /// @param logical the `catalog_xmin` of each of the leader's logical slots
     public CopyProof answered(Upstream asked, @Nullable Integer kept, Collection<Integer> logical) {
         CopyProof known = asked.equals(leader) && kept != null ? this : NONE;
@@ -64,9 +66,9 @@ public record CopyProof(
         return new CopyProof(timeline, asked, kept == null ? null : first, known.verified);
     }
 
-    /// Whether the leader has, and retains, the rows that a copy needs.
+    /// Whether the leader still has, and retains, the catalog rows that a copy needs.
     ///
-    /// @param kept as in the last answer
+    /// @param kept the value last passed to [#answered]
     /// @param needed the `catalog_xmin` of the copy
     public boolean covers(@Nullable Integer kept, int needed) {
         return kept != null
@@ -75,7 +77,7 @@ public record CopyProof(
                 && !isBefore(needed, kept);
     }
 
-    /// Returns the proof with one more verified copy.
+    /// Returns the state with one more verified copy.
     public CopyProof with(String name) {
         Set<String> all = new HashSet<>(verified);
         all.add(name);

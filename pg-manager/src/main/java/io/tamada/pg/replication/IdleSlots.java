@@ -16,25 +16,25 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
-/// Finds the slots of a primary that nobody reads, before they reach the size at which the periodic
-/// checks report any slot. A declared slot may have a consumer that runs now and then, so it is
-/// reported only if it is about to fill the disk.
+/// Finds the slots of a primary that have no consumer, before they reach the size at which the
+/// periodic checks report any slot. A configured slot may have a consumer that runs only
+/// occasionally, so it is reported only if it is about to fill the disk.
 final class IdleSlots {
     private static final Duration IDLE = Duration.ofSeconds(15);
     private static final long RETAINED_MIN = 128L << 20;
     private static final Duration FULL_WITHIN = Duration.ofMinutes(10);
 
-    /// Who has asked for a slot.
+    /// Who is responsible for a slot.
     enum Owner {
-        /// The agent, which lets a member's slot give way before the disk is full, and says so
-        /// then.
+        /// The agent. It drops a member's slot before the disk is full, and reports that then.
         AGENT,
         /// The configuration, or the operator where the agent manages no slots.
         USER,
         UNKNOWN
     }
 
-    /// A slot that has been inactive at one position, since the WAL ended at `end`.
+    /// A slot that has been inactive at one position since the time at which the WAL ended at
+    /// `end`.
     private record Idle(Lsn position, Lsn end, long sinceNanos) {}
 
     private Map<String, Idle> idle = Map.of();
@@ -55,9 +55,9 @@ final class IdleSlots {
         return cluster.paused() ? Owner.USER : Owner.AGENT;
     }
 
-    /// Called by one thread at a time.
+    /// Records the result of a probe. Not thread-safe.
     ///
-    /// @param freeBytes the free space for WAL; asked only if a slot is suspect
+    /// @param freeBytes returns the free space for WAL; called only if a slot is idle
     void update(
             LocalPostgres seen,
             BiFunction<String, SlotFacts, Owner> owners,
@@ -108,8 +108,8 @@ final class IdleSlots {
         problems = List.copyOf(found);
     }
 
-    /// The slot of a table copy or a shard move is inactive during the copy. Its consumer then has
-    /// a replication connection that does not stream yet.
+    /// Whether the slot may belong to a running table copy or shard move. Such a slot is inactive
+    /// during the copy, and its consumer has a replication connection that is not streaming yet.
     private static boolean isCopying(String slot, LocalPostgres.Server server) {
         return SlotNames.isTransient(slot)
                 && server.senders().stream().anyMatch(sender -> sender.state().equals("startup"));

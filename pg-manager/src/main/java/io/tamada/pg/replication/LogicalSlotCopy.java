@@ -47,7 +47,8 @@ final class LogicalSlotCopy {
     private static final Pattern NAME = Pattern.compile("[a-z0-9_]{1,63}");
     private static final Duration POLL = Duration.ofMillis(20);
 
-    /// How long a standby may take to reach the consumer of a slot that it copies.
+    /// How long a standby may take to receive the WAL that the consumer of a copied slot has
+    /// confirmed.
     private static final Duration CATCH_UP = Duration.ofSeconds(30);
 
     private final PgInstance instance;
@@ -83,7 +84,7 @@ final class LogicalSlotCopy {
 
     /// Copies those of the slots that can be copied.
     ///
-    /// @param replacing is told their names before they are installed
+    /// @param replacing receives their names before they are installed
     TaskResult copy(
             Upstream leader,
             Set<String> names,
@@ -182,7 +183,7 @@ final class LogicalSlotCopy {
         return slots;
     }
 
-    /// With more slots than the limit, the server would not start again.
+    /// Checks `max_replication_slots`. With more slots than that, the server would not start again.
     private void checkRoom(Set<String> names) throws IOException, SQLException {
         String room =
                 "SELECT current_setting('max_replication_slots')::int - count(*) >= %s FROM pg_replication_slots WHERE slot_name NOT IN (%s)"
@@ -229,8 +230,8 @@ final class LogicalSlotCopy {
         }
     }
 
-    /// Each way takes one rename, because PostgreSQL does not start with a slot's directory that
-    /// lacks its state file.
+    /// Creates or replaces a slot with a single rename, because PostgreSQL does not start if a
+    /// slot's directory lacks its state file.
     private void install(Path slots, String name, byte[] state) throws IOException {
         Path file = slots.resolve(name).resolve("state");
         if (Files.exists(slots.resolve(name))) {

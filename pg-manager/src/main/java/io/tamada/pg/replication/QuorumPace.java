@@ -7,15 +7,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Finds the quorum standbys that do not keep up with those that confirm the commits.
+/// Finds the quorum standbys that lag behind those that confirm the commits.
 ///
-/// @param confirmed what a quorum had flushed at the last sample
+/// @param confirmed the position that a quorum had flushed at the last sample
 /// @param behindAt when each slot was last seen behind, in nanoseconds
 record QuorumPace(Lsn confirmed, Map<String, Long> behindAt) {
 
     static final QuorumPace START = new QuorumPace(Lsn.ZERO, Map.of());
 
-    /// How long a standby must keep up before it counts again. Each change costs a reload.
+    /// How long a standby must keep up before it is no longer considered behind. Each change costs
+    /// a reload.
     private static final Duration HOLD_DOWN = Duration.ofSeconds(30);
 
     /// Returns the state after a sample.
@@ -43,7 +44,7 @@ record QuorumPace(Lsn confirmed, Map<String, Long> behindAt) {
         return new QuorumPace(quorum, Map.copyOf(behind));
     }
 
-    /// Returns the slots that are behind, the latest first.
+    /// Returns the slots that are behind, the most recently lagging first.
     List<String> behind() {
         return behindAt.entrySet().stream()
                 .sorted(

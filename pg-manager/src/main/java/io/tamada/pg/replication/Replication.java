@@ -102,7 +102,7 @@ public final class Replication {
                         commits);
     }
 
-    /// Takes note of a probe.
+    /// Records the result of a probe.
     ///
     /// @param bootstrapping whether the cluster is being created on this server
     public void observe(LocalPostgres seen, boolean bootstrapping) {
@@ -115,7 +115,7 @@ public final class Replication {
                 instance.time().nanos());
     }
 
-    /// Takes note of a probe that the server has answered.
+    /// Records the result of a successful SQL probe.
     public void answered(SqlProbe.Facts facts) {
         configuration.answered(facts);
         consumers.answered(facts, instance.clusterSettings());
@@ -168,7 +168,8 @@ public final class Replication {
         return idle.problems();
     }
 
-    /// Returns what a promotion now would mean for logical consumers; empty if nothing.
+    /// Returns a warning if a promotion now could break the consumers of logical slots; otherwise
+    /// empty.
     public Optional<Finding> promotionWarning() {
         return check.warning();
     }
@@ -184,7 +185,7 @@ public final class Replication {
         return source.follow(upstream, leading, by);
     }
 
-    /// Puts a value of `synchronous_standby_names` in force.
+    /// Sets `synchronous_standby_names`, and waits until it takes effect.
     public OrderResult setSynchronousStandbys(String value, Deadline by)
             throws InterruptedException {
         return names.set(value, by);
@@ -225,8 +226,8 @@ public final class Replication {
         return copies.copy(leader, wanted, restart, check::copied);
     }
 
-    /// Takes note of the result of a task. That of a copy explains the slots that are still
-    /// missing.
+    /// Records the result of a task. A failed copy of logical slots is later reported as the reason
+    /// why they are missing.
     public void taskEnded(PostgresTask task, TaskResult result) {
         if (task instanceof PostgresTask.CopyLogicalSlots) {
             copyFailure = result instanceof TaskResult.Failed(String problem, _) ? problem : null;

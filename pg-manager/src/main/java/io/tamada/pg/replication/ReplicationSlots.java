@@ -33,11 +33,12 @@ import org.jspecify.annotations.Nullable;
 /// others.
 final class ReplicationSlots {
 
-    /// Temporary slots count too.
+    /// A query for the number of free slots. Temporary slots count against the limit too.
     private static final String FREE =
             "SELECT current_setting('max_replication_slots')::int - count(*) FROM pg_replication_slots";
 
-    /// A standby reconnects within some tens of milliseconds, and takes its slot again.
+    /// The interval between attempts to drop a slot after its WAL sender was terminated. The
+    /// standby reconnects within some tens of milliseconds, and acquires the slot again.
     private static final Duration SENDER_POLL = Duration.ofMillis(2);
 
     private static final Duration SENDER_EXIT = Duration.ofMillis(500);
@@ -90,13 +91,14 @@ final class ReplicationSlots {
         return new SlotChanges.Facts(version, standby, slots, free, probed, copyFailure);
     }
 
-    /// Drops a standby's copy. After a promotion the slot belongs to its consumer, and stays.
+    /// Drops a standby's copy, unless the server has been promoted. The slot then belongs to its
+    /// consumer.
     static void dropCopy(Actions actions, Effects.Session session, SlotStep.Drop step)
             throws SQLException {
         boolean _ = drop(actions, session, step, " AND pg_is_in_recovery()");
     }
 
-    /// @return false if the slot stays
+    /// @return false if the slot was not dropped
     private static boolean drop(
             Actions actions, Effects.Session session, SlotStep.Drop step, String condition)
             throws SQLException {
@@ -190,7 +192,7 @@ final class ReplicationSlots {
                                     + Sql.literal(slot)));
         }
 
-        /// @return false if the slot stays
+        /// @return false if the slot was not dropped
         private boolean dropInUse(String slot) throws SQLException, InterruptedException {
             SlotStep.Drop step = new SlotStep.Drop(slot, SlotStep.Reason.INVALIDATED);
             String invalidated = " AND " + SqlProbe.invalidated(version);

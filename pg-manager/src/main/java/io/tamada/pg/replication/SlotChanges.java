@@ -15,21 +15,21 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Decides every creation, advance and drop of a replication slot. The policy says which slots
-/// should exist, and these pure functions say how a server gets there.
+/// Decides when a replication slot is created, advanced or dropped. The policy decides which slots
+/// should exist, and these pure functions compute the steps that get a server there.
 public final class SlotChanges {
 
     private static final int CAN_ADVANCE = 110_000;
     private static final String UNDEFINED_FILE = "58P01";
 
-    /// What a server shows.
+    /// The state of the server.
     ///
     /// @param slots its slots, without the temporary ones
     /// @param free how many more slots `max_replication_slots` allows
-    /// @param probed the slots that existed when the policy decided. A later one that it does not
-    ///   name belongs to another program
+    /// @param probed the slots that existed when the policy decided. A newer slot that is not in
+    ///     the plan belongs to another program
     /// @param copyFailure why the last copy of logical slots from the leader failed; null if it did
-    ///   not
+    ///     not
     public record Facts(
             int version,
             boolean standby,
@@ -56,13 +56,13 @@ public final class SlotChanges {
         SlotChanges changes = new SlotChanges(facts, plan);
         new TreeMap<>(facts.slots()).forEach(changes::dropIfWrong);
         changes.createMissing();
-        // A deadline must not cut off the same slots each time.
+        // Advance the oldest slots first, so that a deadline does not skip the same ones each time.
         changes.furthestBehindFirst()
                 .forEach(slot -> changes.advance(slot.getKey(), slot.getValue()));
         return List.copyOf(changes.steps);
     }
 
-    /// Returns what follows an error in the advance of a copy.
+    /// Returns the step to take after a copy could not be advanced.
     public static SlotStep afterFailedAdvance(
             String slot, @Nullable String sqlState, String problem) {
         return UNDEFINED_FILE.equals(sqlState)
@@ -70,11 +70,11 @@ public final class SlotChanges {
                 : new SlotStep.Report(slot, "could not advance " + slot + ": " + problem);
     }
 
-    /// Returns the drops of the verified copies whose options differ from the leader's. A consumer
-    /// can turn `two_phase` and `failover` on or off after its slot was copied.
+    /// Returns the steps that drop the verified copies whose options differ from the leader's. A
+    /// consumer can turn `two_phase` and `failover` on or off after its slot was copied.
     ///
     /// @param own the options of this standby's logical slots, by name
-    /// @param leaders the same of the leader
+    /// @param leaders the options of the leader's logical slots, by name
     public static List<SlotStep.Drop> ofOutdatedCopies(
             Set<String> verified, Map<String, String> own, Map<String, String> leaders) {
         return differing(verified, own, leaders).stream()
@@ -201,8 +201,8 @@ public final class SlotChanges {
                 .toList();
     }
 
-    /// A primary creates a logical slot that never had a position, and a standby copies one that
-    /// has.
+    /// Whether this server can create or copy the slot. A primary creates a logical slot only if it
+    /// has never had a position, and a standby copies one only if it has a position.
     private boolean canAppear(SlotPlan.Wanted wanted) {
         Lsn position = wanted.position();
         return wanted.definition() instanceof SlotDefinition.Physical

@@ -39,11 +39,13 @@ final class SlotRecordFile {
     private SlotRecord stored = SlotRecord.EMPTY;
     private boolean failing;
 
-    /// Whether the data was a stopped primary's since the last probe of a running server. Its slots
-    /// may not be on record, because they are new or another agent has stopped it.
+    /// Whether the server was seen as a stopped primary since it was last seen running. Its slots
+    /// may then be missing from the record, because they are new or another agent has stopped the
+    /// server.
     private boolean stoppedAsPrimary;
 
-    /// The start of the server for which the file was read. A clone or a rewind replaces the file.
+    /// The start time of the server for which the file was read. The file is read again after each
+    /// start, because a clone or a rewind replaces it.
     private @Nullable Instant readFor;
 
     SlotRecordFile(DataDirectory data) {
@@ -54,20 +56,21 @@ final class SlotRecordFile {
         return record;
     }
 
-    /// Returns the slots of the last probe, which are all that a plan has decided about.
+    /// Returns the slots that the last probe found. A plan has taken only these into account.
     Set<String> probed() {
         return probed;
     }
 
-    /// Nothing is forgotten before the first call, because the configuration is not known.
+    /// Sets the dynamic configuration. Until the first call, no slot is removed from the record.
     void configured(ClusterSettings cluster) {
         settings = cluster;
     }
 
     /// Called after each probe.
     ///
-    /// @param ofNewCluster the permanent slots of a cluster that is being bootstrapped. They count
-    ///   as having existed if that restores a member's backup, which may be older than a slot
+    /// @param ofNewCluster the permanent slots of a cluster that is being bootstrapped. If the
+    ///     bootstrap restores a member's backup, they are recorded as having existed, because the
+    ///     backup may be older than a slot
     synchronized void update(LocalPostgres seen, Set<String> ofNewCluster) {
         LocalPostgres.Server server = seen.running();
         if (server == null) {

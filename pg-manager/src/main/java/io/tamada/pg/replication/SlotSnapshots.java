@@ -26,12 +26,12 @@ record SlotSnapshots(Lsn confirmed, Map<String, byte[]> files) {
 
     private static final String DIRECTORY = "pg_logical/snapshots";
 
-    /// Reads them for the slot as it is now. They also serve an older copy of it, whose decoding
-    /// passes them before any change that the consumer has not confirmed.
+    /// Reads the files for the slot's current position. They also work for an older copy of the
+    /// slot, whose decoding reaches them before any change that the consumer has not confirmed.
     ///
     /// @return null if the leader has no usable slot of that name
     static @Nullable SlotSnapshots read(RemoteSession leader, String slot) throws SQLException {
-        // Decoding uses the first snapshot that it meets, and no later one helps.
+        // Only the first snapshot is needed: decoding uses the first one that it reaches.
         String first =
                 """
                 SELECT confirmed_flush_lsn::text, f.name, pg_read_binary_file('%1$s/' || f.name)
@@ -67,7 +67,8 @@ record SlotSnapshots(Lsn confirmed, Map<String, byte[]> files) {
                 .toList();
     }
 
-    /// Safe beside a running server, which reads such a file only under its final name.
+    /// Writes the files. This is safe while the server runs, because it reads such a file only
+    /// under its final name.
     void install(DataDirectory data) throws IOException {
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
             Path target = data.file(DIRECTORY).resolve(file.getKey());

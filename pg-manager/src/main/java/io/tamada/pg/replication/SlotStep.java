@@ -10,15 +10,15 @@ public sealed interface SlotStep {
     /// Returns the name of the slot.
     String slot();
 
-    /// Drops an inactive slot. If it stays, the later steps for it are left out.
+    /// Drops an inactive slot. If that fails, the later steps for the slot are skipped.
     record Drop(String slot, Reason reason) implements SlotStep {}
 
-    /// Ends the WAL sender of a slot that fills the disk. The slot is free only when the sender has
-    /// exited, so the next plan drops it.
+    /// Terminates the WAL sender of a slot that fills the disk. The slot is released only when the
+    /// sender has exited, so the next plan drops it.
     record EndSender(String slot) implements SlotStep {}
 
-    /// Ends the WAL sender of an invalidated physical slot, and drops the slot before its standby
-    /// has reconnected. If it stays, the later steps for it are left out.
+    /// Terminates the WAL sender of an invalidated physical slot, and drops the slot before its
+    /// standby has reconnected. If that fails, the later steps for the slot are skipped.
     record DropInUse(String slot) implements SlotStep {}
 
     /// Creates a slot that reserves WAL.
@@ -30,7 +30,7 @@ public sealed interface SlotStep {
     /// Advances a standby's copy of a logical slot, at most to the replayed position.
     record AdvanceCopy(String slot, String database, Lsn position) implements SlotStep {}
 
-    /// Reports why a slot cannot become what it should be.
+    /// Reports why a slot cannot be brought in line with the plan.
     record Report(String slot, String problem) implements SlotStep {}
 
     /// Why a slot is dropped.

@@ -95,7 +95,8 @@ final class SlotWal implements AutoCloseable {
         return missing;
     }
 
-    /// The standby has, or will receive, all WAL from its last restartpoint on.
+    /// Returns the segments to download. The standby has, or will receive, all WAL from its last
+    /// restartpoint on.
     private Map<String, WalSegment> missing(RemoteSession connection)
             throws IOException, SQLException, InterruptedException {
         ControlFile.Read control = controlFile.readAll(Binaries.QUICK);

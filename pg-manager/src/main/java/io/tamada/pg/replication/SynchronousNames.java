@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/// Puts the `synchronous_standby_names` that the policy orders in force on the running server.
+/// Applies the `synchronous_standby_names` that the policy orders to the running server.
 final class SynchronousNames {
 
     private static final Duration POLL = Duration.ofMillis(5);
@@ -124,8 +124,8 @@ final class SynchronousNames {
                 : AFTER_CHECKPOINT;
     }
 
-    /// For a standby that refuses connections, and is about to be promoted. Nothing shows when it
-    /// has read the files.
+    /// Applies the value to a standby that refuses connections and is about to be promoted. There
+    /// is no way to see when it has reloaded the files, so this waits for a fixed time.
     private OrderResult putInForceUnseen(ConfigEdit edit, Deadline by)
             throws IOException, SQLException, InterruptedException {
         ConfigEdit.Written written = edit.rewrite();

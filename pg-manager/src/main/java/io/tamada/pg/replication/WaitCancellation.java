@@ -7,8 +7,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Cancels each synchronous wait once. A session is shown as waiting until it gets a CPU, and a
-/// second signal could arrive during its next statement.
+/// Cancels each wait for a synchronous standby only once. A session is shown as waiting until it is
+/// scheduled again, and a second signal could cancel its next statement.
 final class WaitCancellation {
     /// From PostgreSQL 13 on, a lightweight lock has the same name.
     private static final String WAITING =
@@ -16,7 +16,8 @@ final class WaitCancellation {
 
     private static final String UNNAMED = "current_setting('synchronous_standby_names') = ''";
 
-    /// `COMMIT PREPARED` has no transaction ID, and no start with `track_activities = off`.
+    /// Identifies one wait. `COMMIT PREPARED` has no transaction ID, and with `track_activities =
+    /// off` it has no start time either.
     private static final String WAIT = "concat(pid, '/', backend_xid, '/', query_start)";
 
     private static final String UNIDENTIFIED = "//";
@@ -28,7 +29,8 @@ final class WaitCancellation {
         this.session = session;
     }
 
-    /// Cancels nothing unless `synchronous_standby_names` is still empty.
+    /// Cancels the waits that have not been cancelled yet, provided that
+    /// `synchronous_standby_names` is still empty.
     ///
     /// @return the PIDs of the sessions
     List<String> cancelNew() throws SQLException {

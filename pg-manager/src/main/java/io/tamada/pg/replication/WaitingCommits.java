@@ -38,7 +38,7 @@ final class WaitingCommits {
     /// Whether the last probe found a primary without synchronous standbys.
     private volatile boolean hadNone;
 
-    /// Ends the pauses of the release in progress, so that a later one does not wait for it.
+    /// Ends the release in progress, even during a pause, so that a later one does not wait for it.
     private CountDownLatch replaced = new CountDownLatch(1);
 
     /// @param pauses see [CommitRelease#pause]
@@ -55,7 +55,8 @@ final class WaitingCommits {
         job = background.job(JobKind.WAITING_COMMITS);
     }
 
-    /// Notices names that have become empty, whoever has changed them. Returns immediately.
+    /// Starts a release when `synchronous_standby_names` has become empty, whoever has changed it.
+    /// Returns immediately.
     void maintain(LocalPostgres seen) {
         LocalPostgres.Server server = seen.running();
         if (server == null) {
@@ -69,7 +70,8 @@ final class WaitingCommits {
         hadNone = none;
     }
 
-    /// Called when the primary has got other standbys. The first record is written at once.
+    /// Called when the primary's synchronous standbys have changed. The first WAL record is written
+    /// at once.
     void standbysChanged() {
         try {
             sql.execute(WRITE_WAL);
@@ -116,7 +118,7 @@ final class WaitingCommits {
                     pause = pauses.apply(step, writes);
                 } catch (SQLException _) {
                     if (++failures == FAILURES_MAX) {
-                        // The next probe that finds the names empty begins again.
+                        // The next probe that finds the parameter empty starts a new release.
                         hadNone = false;
                         return;
                     }
@@ -137,7 +139,8 @@ final class WaitingCommits {
                     writes);
         }
 
-        /// One effect for the whole checkpoint, so that the journal gets one entry.
+        /// Cancels waits until the checkpointer has reloaded. This is a single action, so that the
+        /// journal gets one entry for the whole checkpoint.
         private List<String> cancelWhileNeeded() throws SQLException {
             WaitCancellation waits = new WaitCancellation(sql::one);
             Set<String> sessions = new LinkedHashSet<>();

@@ -27,7 +27,8 @@ public final class Activity {
     }
 
     /// Whether the processes did I/O since the earlier sample, or one is waiting for a disk. Uses
-    /// CPU time if there are no I/O counters. Without any counters, no stall can be shown.
+    /// CPU time if there are no I/O counters. Returns true if there are no counters at all, because
+    /// a stall cannot be proven then.
     boolean usedDiskSince(Activity before) {
         return !OsProcess.HAS_PROC
                 || usage.values().stream().anyMatch(Usage::waitsForDisk)

@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
 /// synchronous.
 public final class Checkpointer {
 
-    /// The checkpointer has read the configuration at server start or at the start of a completed
-    /// checkpoint.
+    /// A query for whether the checkpointer has loaded the current configuration, either at server
+    /// start or at the start of a completed checkpoint.
     private static final String HAS_READ =
             """
             SELECT pg_conf_load_time() <= pg_postmaster_start_time()
               OR (NOT pg_is_in_recovery() AND pg_conf_load_time() < checkpoint_time) FROM pg_control_checkpoint()\
             """;
 
-    /// It sleeps in these two wait events right after reading the configuration. The second does
-    /// not exist before PostgreSQL 15.
+    /// Selects the checkpointer if it is idle. It sleeps in these two wait events right after it
+    /// has reloaded the configuration. The second does not exist before PostgreSQL 15.
     private static final String RESTS =
             """
             SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'
@@ -31,8 +31,8 @@ public final class Checkpointer {
                 OR (wait_event IS NULL AND current_setting('server_version_num')::int < 150000))\
             """;
 
-    /// True until the checkpointer is known to have read a non-empty value, since the value was
-    /// last empty or since this agent started.
+    /// True until the checkpointer is known to have loaded a non-empty `synchronous_standby_names`,
+    /// since that was last empty or since this agent started.
     private volatile boolean behind = true;
 
     private volatile boolean none;
@@ -45,13 +45,14 @@ public final class Checkpointer {
         this.sql = sql;
     }
 
-    /// Records a server start: all its processes begin with these names.
+    /// Records the `synchronous_standby_names` with which the server starts. All its processes have
+    /// that value.
     public void startsWith(String names) {
         behind = names.isEmpty();
     }
 
-    /// Records the names that a session shows. The ordered value is not used, because any reload
-    /// may be the one that applies it.
+    /// Records the `synchronous_standby_names` that the agent's session shows. The ordered value is
+    /// not used, because any reload may be the one that applies it.
     public void sessionHas(String names) {
         none = names.isEmpty();
         if (names.isEmpty()) {
@@ -59,24 +60,25 @@ public final class Checkpointer {
         }
     }
 
-    /// Whether the names that a session has last shown are empty.
+    /// Whether the session last showed an empty `synchronous_standby_names`.
     public boolean sessionHasNone() {
         return none;
     }
 
-    /// Whether commits might not yet wait for the names that a session shows.
+    /// Whether commits might not wait yet, although the session shows these standby names.
     public boolean mayIgnore(String names) {
         return behind && !names.isEmpty();
     }
 
-    /// Checks whether the checkpointer has read the names that a session shows.
+    /// Checks whether the checkpointer has loaded the standby names that the session shows, and
+    /// remembers the result.
     public boolean hasCaughtUp() throws SQLException {
         boolean caughtUp = hasRead();
         behind = !caughtUp;
         return caughtUp;
     }
 
-    /// Checks whether the checkpointer has read the configuration that a session has.
+    /// Checks whether the checkpointer has loaded the same configuration as the session.
     public boolean hasRead() throws SQLException {
         try {
             return "t".equals(sql.one(HAS_READ))

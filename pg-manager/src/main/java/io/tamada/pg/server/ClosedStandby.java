@@ -15,13 +15,14 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Judges a standby by its files and processes while it refuses connections.
+/// Examines a standby that refuses connections, through its files and processes.
 ///
-/// After a start, PostgreSQL admits no query until it knows all running transactions of the
-/// primary. One with more than 64 subtransactions prevents that until it ends. The standby streams
-/// and confirms commits meanwhile, and can be promoted.
+/// After a start, PostgreSQL accepts no connection until it knows all running transactions of the
+/// primary. A transaction with more than 64 subtransactions prevents that until it ends. Meanwhile
+/// the standby streams, confirms commits and can be promoted.
 public final class ClosedStandby {
-    /// Any other standby opens as soon as it is consistent.
+    /// How long a consistent standby must refuse connections before it is recognized. A normal one
+    /// accepts them as soon as it is consistent.
     private static final Duration OPENS_WITHIN = Duration.ofSeconds(1);
 
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(1);
@@ -36,7 +37,10 @@ public final class ClosedStandby {
             Lsn replayed,
             @Nullable OsProcess receiver) {}
 
-    /// @param closed whether it has lasted, which then holds until the server opens
+    /// A standby that was seen consistent, but refusing connections.
+    ///
+    /// @param closed whether that has lasted long enough to be certain. It then stays true until
+    ///     the server accepts connections
     private record Suspicion(OsProcess startup, long sinceNanos, boolean closed) {}
 
     private final AtomicReference<@Nullable Suspicion> suspicion = new AtomicReference<>();
@@ -55,8 +59,8 @@ public final class ClosedStandby {
 
     /// Examines a server that refuses connections.
     ///
-    /// @return null while it is not consistent, replays the WAL that it started with, or may be
-    ///   about to open
+    /// @return null while it is not consistent, is replaying the WAL that it started with, or may
+    ///     be about to accept connections
     public @Nullable Wal examine(long nowNanos) throws InterruptedException {
         OsProcess startup =
                 instance.data().hasStandbySignal()

@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Counts fencing operations. A start that began before one must not continue.
+/// Counts how often the server was fenced. A start that began before a fence must not continue
+/// after it.
 public final class Fences {
 
     private final AtomicLong count = new AtomicLong();
@@ -18,7 +19,7 @@ public final class Fences {
         return count.get();
     }
 
-    /// Waits for a launch in progress, so that the caller finds its process.
+    /// Counts a fence. Waits for a launch in progress, so that the caller can find its process.
     public synchronized void fence() {
         count.incrementAndGet();
     }

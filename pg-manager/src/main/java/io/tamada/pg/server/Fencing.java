@@ -5,7 +5,8 @@ import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.os.OsProcess;
 import java.time.Duration;
 
-/// Stops the server at once, whatever a task is doing. It asks no executor, and writes no journal.
+/// Stops the server at once, whatever a task is doing. It runs on the calling thread, and writes no
+/// journal entry.
 public final class Fencing {
 
     private static final System.Logger LOG = System.getLogger(Fencing.class.getName());

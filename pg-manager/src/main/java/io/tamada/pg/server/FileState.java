@@ -4,7 +4,8 @@ import io.tamada.ha.model.PendingRestart;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// How far a change has come on its way from the settings to the files to the running server.
+/// Tracks whether the configuration files match the settings, and whether the running server has
+/// loaded them.
 public final class FileState {
 
     /// @param outdated the files must be rewritten when the server is next seen ready
@@ -17,7 +18,8 @@ public final class FileState {
             PendingRestart pendingRestart,
             @Nullable String primaryConninfo) {}
 
-    /// It is unknown what a server that an earlier agent started has read.
+    /// A reload is due at first, because it is unknown what a server started by an earlier agent
+    /// has loaded.
     private final AtomicReference<State> state =
             new AtomicReference<>(new State(false, true, PendingRestart.NONE, null));
 

@@ -17,10 +17,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Collects what the host has kept the agent from doing, until that has worked again.
+/// Records faults of the host that keep the agent from doing something. A fault is cleared when the
+/// same operation succeeds.
 public final class HostFaults {
-    /// Java starts programs through this one, unless it is told to fork. An update of Java replaces
-    /// it with one that rejects the running JVM.
+    /// The helper through which Java starts programs, unless it is configured to fork. An update of
+    /// Java replaces it with one that rejects the running JVM.
     private static final Path SPAWN_HELPER =
             Path.of(System.getProperty("java.home"), "lib", "jspawnhelper");
 
@@ -34,10 +35,10 @@ public final class HostFaults {
     private final Map<Subject, String> problems = new EnumMap<>(Subject.class);
     private @Nullable Long sinceNanos;
 
-    /// The helper that has worked last.
+    /// The modification time of the last helper that worked.
     private volatile long helperTime = SPAWN_HELPER.toFile().lastModified();
 
-    /// Whether an error may pass without a change of the configuration or the permissions.
+    /// Whether an error may go away without a change of the configuration or the permissions.
     public static boolean mayPass(IOException e) {
         return !(e instanceof AccessDeniedException
                 || e instanceof NoSuchFileException
@@ -45,7 +46,9 @@ public final class HostFaults {
                 || e instanceof FileAlreadyExistsException);
     }
 
-    /// @param problem null if it has worked
+    /// Records or clears a fault.
+    ///
+    /// @param problem null if the operation has succeeded
     public synchronized void record(Subject subject, @Nullable String problem) {
         problems.compute(subject, (_, _) -> problem);
         if (problems.isEmpty()) {
@@ -65,7 +68,8 @@ public final class HostFaults {
                 problems.values().iterator().next(), Duration.ofNanos(nowNanos - since));
     }
 
-    /// Finds an update of Java before a program is needed. Called periodically.
+    /// Detects that an update of Java prevents starting programs, before one is needed. Called
+    /// periodically.
     public void checkPrograms(CommandRunner runner) throws InterruptedException {
         long time = SPAWN_HELPER.toFile().lastModified();
         String problem = null;

@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// What the engine has ordered for the configuration files. Only this package takes orders.
+/// The settings that the engine has ordered for the configuration files.
 public final class OrderedSettings {
 
-    /// @param configured whether `cluster` was ordered, and is not just expected
+    /// @param configured whether `cluster` comes from an order, and is not just the last known
+    ///     configuration
     /// @param synchronousNames null if the user's value applies
     /// @param feedbackNeeded whether logical slots need `hot_standby_feedback`
     public record Orders(
@@ -38,7 +39,8 @@ public final class OrderedSettings {
                         : new Orders(cluster, false, o.synchronousNames(), o.feedbackNeeded()));
     }
 
-    /// The names that were found in the files are dropped if the first order is asynchronous.
+    /// Sets the dynamic configuration. If the first one ordered has no synchronous mode, the
+    /// standby names that were found in the files are dropped.
     public void configure(ClusterSettings cluster) {
         orders.updateAndGet(o -> {
             boolean keepsNames = o.configured() || cluster.replication().isSynchronous();

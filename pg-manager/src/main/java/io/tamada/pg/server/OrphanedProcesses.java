@@ -48,9 +48,9 @@ public final class OrphanedProcesses {
         var _ = actions.perform(Action.KILL_STALLED_REWIND, why, this::kill);
     }
 
-    /// Kills these processes, for a task that replaces the data. The others wait for them instead.
+    /// Kills these processes, for a task that replaces the data. Other tasks wait for them instead.
     ///
-    /// @return a finding that names one that has survived; empty if none has
+    /// @return a finding that names a process that has survived; empty if none has
     public Optional<Finding> end() throws InterruptedException {
         var _ =
                 actions.perform(
@@ -71,7 +71,8 @@ public final class OrphanedProcesses {
         return found.stream().map(process -> Long.toString(process.pid())).toList();
     }
 
-    /// Patroni and earlier releases leave no record, so only these two can be found.
+    /// Finds `pg_rewind` and `pg_basebackup` by their arguments. Patroni and earlier releases do
+    /// not record their programs, so no others of theirs can be found.
     private List<OsProcess> unrecorded() {
         Path root = instance.data().root();
         List<OsProcess> found = new ArrayList<>();

@@ -27,10 +27,10 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Holds on to the server that was started or adopted until its last process has exited.
+/// Tracks the server that was started or adopted, until its last process has exited.
 ///
 /// The data directory's path and the PID file are used only to adopt a server. Afterwards they are
-/// checked against it, and a difference is a [#fault].
+/// compared with the tracked server, and a difference is a [#fault].
 public final class Postmaster {
 
     private static final System.Logger LOG = System.getLogger(Postmaster.class.getName());
@@ -44,10 +44,11 @@ public final class Postmaster {
     /// The possible executable names. A configured name may be a script or a link.
     private final Set<String> programs = new CopyOnWriteArraySet<>(ServerIdentity.PROGRAMS);
 
-    /// Kept while any process is alive, and afterwards while the path leads elsewhere.
+    /// The tracked server. It is kept while any of its processes is alive, and afterwards while the
+    /// path leads to another directory.
     private volatile @Nullable ServerRecord held;
 
-    /// The last valid PID file of the held server; null before the first.
+    /// The last valid PID file of the tracked server; null before the first.
     private volatile @Nullable PostmasterFile lastFile;
 
     /// The postmaster that the agent has last asked to exit.
@@ -60,13 +61,13 @@ public final class Postmaster {
 
     /// Starts a server process.
     public interface Launcher {
-        /// @return null when it has ended already
+        /// @return null if the process has already exited
         @Nullable OsProcess launch() throws IOException;
     }
 
     /// A running postmaster.
     ///
-    /// @param file its PID file; only the PID and the status if it has none
+    /// @param file its PID file; if it has none, a substitute with only the PID and the status
     /// @param fault why the data directory cannot be used to manage it; null if it can
     public record Running(OsProcess process, PostmasterFile file, @Nullable String fault) {}
 
@@ -77,14 +78,15 @@ public final class Postmaster {
         addProgram();
     }
 
-    /// A running server keeps the name that was configured when it started.
+    /// Adds the configured executable name. Earlier names are kept, because a running server has
+    /// the name with which it started.
     private void addProgram() {
         programs.add(binaries.name("postgres"));
     }
 
     // ---- observing
 
-    /// Returns the postmaster that is held, or else the one in the PID file; null if there is none.
+    /// Returns the tracked postmaster, or else the one in the PID file; null if there is none.
     public synchronized @Nullable Running find() {
         addProgram();
         if (!recalled) {
@@ -101,7 +103,8 @@ public final class Postmaster {
         return adopt(namedBy(PostmasterFile.read(root)));
     }
 
-    /// Like [#find], but also searches the process table. Only this shows that no postmaster runs.
+    /// Like [#find], but also searches the process table. Only this method can prove that no
+    /// postmaster is running.
     public synchronized @Nullable Running search() {
         Running running = find();
         if (running != null) {
@@ -122,7 +125,8 @@ public final class Postmaster {
                         .orElse(null));
     }
 
-    /// Returns the postmaster without disk access, if one is held; null if none runs.
+    /// Returns the postmaster; null if none is running. A tracked one is returned without disk
+    /// access.
     public @Nullable OsProcess process() {
         ServerRecord record = held;
         if (record != null && record.server().postmaster().isAlive()) {
@@ -151,8 +155,8 @@ public final class Postmaster {
         return record == null || names(file, record.server().postmaster()) ? file : lastFile;
     }
 
-    /// After the path has been redirected, a server there is adopted only if someone started it on
-    /// this path. Any other belongs to another cluster.
+    /// Starts to track a postmaster. If the path has stopped leading to the tracked server, another
+    /// is adopted only if someone started it on this path. Any other belongs to another cluster.
     private @Nullable Running adopt(@Nullable OsProcess process) {
         ServerRecord earlier = held;
         if (process == null
@@ -220,7 +224,8 @@ public final class Postmaster {
         return file != null && file.pid() == process.pid();
     }
 
-    /// An error such as a lack of file descriptors says nothing about the server.
+    /// Reads the PID file. After an I/O error it returns the last one, because an error such as a
+    /// lack of file descriptors says nothing about the server.
     private @Nullable PostmasterFile readFile() {
         try {
             return PostmasterFile.load(root);
@@ -304,7 +309,7 @@ public final class Postmaster {
         }
     }
 
-    // ---- the PID file of a server that is not held
+    // ---- the PID file of a server that is not tracked
 
     /// Returns the postmaster that a PID file names; null if the file is stale or a copy.
     private @Nullable OsProcess namedBy(@Nullable PostmasterFile file) {
@@ -363,7 +368,7 @@ public final class Postmaster {
 
     // ---- starting and stopping
 
-    /// Starts the server and holds it at once, even while it is still a shell or a wrapper script.
+    /// Starts the server and tracks it at once, even while it is still a shell or a wrapper script.
     ///
     /// @return null if it has already exited
     public synchronized @Nullable OsProcess launch(Launcher launcher) throws IOException {
@@ -393,7 +398,8 @@ public final class Postmaster {
         }
     }
 
-    /// Returns the processes of the held server, and all other server processes in its directory.
+    /// Returns the processes of the tracked server, and all other server processes in its
+    /// directory.
     synchronized Set<OsProcess> family() {
         var _ = find();
         ServerRecord record = held;
@@ -440,8 +446,8 @@ public final class Postmaster {
         boolean _ = signal(Signal.QUIT);
     }
 
-    /// Requests an immediate shutdown, and kills the server after `timeout`. A server that is held
-    /// is stopped before any access to the disk, which may hang.
+    /// Requests an immediate shutdown, and kills the server after `timeout`. A tracked server is
+    /// stopped before any access to the disk, which may hang.
     ///
     /// @return true if it is certain that no process of the server is running
     public boolean fence(Duration timeout) {

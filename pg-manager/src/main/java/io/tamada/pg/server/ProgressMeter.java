@@ -40,7 +40,7 @@ public final class ProgressMeter {
         return new ProgressMeter(time, processes, Activity::usedDiskSince);
     }
 
-    /// As of the last sample.
+    /// Returns how long there has been no progress, as of the last sample.
     public synchronized Duration stalled() {
         long now = time.nanos();
         if (now - last.atNanos() >= INTERVAL_NANOS) {

@@ -45,8 +45,9 @@ public final class PublishedAddress {
         return address;
     }
 
-    /// @param before what was last published for the running server; null after a start of the
-    ///   agent. A part that `connect` shares with `listen` is then taken from the server
+    /// @param before the address last published for the running server; null after a start of the
+    ///     agent. In that case, a host or port that `connect` shares with `listen` is replaced by
+    ///     the server's actual one
     static ServerAddress select(
             ServerAddress listen,
             ServerAddress connect,

@@ -3,7 +3,7 @@ package io.tamada.pg.server;
 import io.tamada.ha.model.AlarmCode;
 import io.tamada.ha.model.Finding;
 
-/// The kinds of alarm about the local server that only its manager knows.
+/// The alarm codes for problems of the local server that only its manager can detect.
 public final class ServerAlarms {
 
     public static final AlarmCode REWIND_FAILED =

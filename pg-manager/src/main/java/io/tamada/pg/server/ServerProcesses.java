@@ -30,8 +30,9 @@ public final class ServerProcesses {
 
     private ServerProcesses() {}
 
-    /// A role or `cluster_name` may have the same name and stands in the same place. But a client
-    /// follows the first, and a colon the second.
+    /// Matches the title of an auxiliary process. A role or a `cluster_name` may have the same name
+    /// and appear in the same position, but a role is followed by a client address, and a cluster
+    /// name by a colon.
     private static Pattern auxiliary(String kinds) {
         return Pattern.compile(": (?:" + kinds + ")(?: |$)(?!.*(?:: |" + CLIENT + "))");
     }
@@ -46,7 +47,8 @@ public final class ServerProcesses {
         return listed(postmaster, STARTUP);
     }
 
-    /// The same for a postmaster that is already known.
+    /// Returns the startup process of a known postmaster, without a scan of all processes; null if
+    /// it was not found this time.
     public static @Nullable OsProcess listedStartup(OsProcess postmaster) {
         return listed(postmaster, STARTUP);
     }
@@ -116,8 +118,8 @@ public final class ServerProcesses {
                 && process.title().endsWith(" waiting");
     }
 
-    /// Returns the processes for which a shutdown waits from its start. The postmaster and the
-    /// logger also work for each client that is refused.
+    /// Returns the processes whose exit a shutdown waits for first. The postmaster and the logger
+    /// are excluded, because they also do work for each refused client.
     public static List<OsProcess> awaitedByShutdown(Postmaster postmaster) {
         Postmaster.Running running = postmaster.find();
         return running == null

@@ -5,7 +5,7 @@ import io.tamada.ha.model.Upstream;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The role that the server was given, and whom it replicates from.
+/// The role that the server was given, and the upstream from which it replicates.
 public final class ServerRole {
 
     /// @param leading whether the server follows as the leader of a standby cluster
@@ -46,7 +46,7 @@ public final class ServerRole {
         return state.get().wasPrimary();
     }
 
-    /// The server starts as a primary, or its promotion has completed.
+    /// Called when the server starts as a primary, or its promotion has completed.
     public void becomesPrimary() {
         state.set(new State(MemberRole.PRIMARY, null, true));
     }
@@ -67,7 +67,7 @@ public final class ServerRole {
         state.updateAndGet(s -> new State(role, s.source(), s.wasPrimary()));
     }
 
-    /// A primary that has stopped is demoted.
+    /// Called when the server has stopped. A primary then has the role `demoted`.
     public void stopped() {
         state.updateAndGet(s ->
                 s.role().isPrimary()
@@ -75,12 +75,12 @@ public final class ServerRole {
                         : s);
     }
 
-    /// A promotion was requested, or the server was seen out of recovery.
+    /// Called when a promotion was requested, or the server was seen out of recovery.
     public void mayAcceptWrites() {
         state.updateAndGet(s -> new State(s.role(), s.source(), true));
     }
 
-    /// The server was seen in recovery, or its data was replaced by that of a standby.
+    /// Called when the server was seen in recovery, or its data was replaced by that of a standby.
     public void hasStandbyData() {
         state.updateAndGet(s -> new State(s.role(), s.source(), false));
     }
@@ -89,7 +89,7 @@ public final class ServerRole {
         compared = leader;
     }
 
-    /// Returns the server with which the data was last compared. It may no longer lead.
+    /// Returns the server with which the data was last compared. It may no longer be the leader.
     public Upstream lastCompared() {
         return compared;
     }

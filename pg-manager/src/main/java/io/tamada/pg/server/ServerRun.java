@@ -7,7 +7,8 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The course of the server process: its start, its delays and its end.
+/// Tracks the life cycle of the postmaster: its start, how long it has not responded, and whether
+/// its exit was planned.
 public final class ServerRun {
 
     /// @param up the postmaster last seen running; null once its exit has been handled
@@ -17,7 +18,8 @@ public final class ServerRun {
     private record Life(
             @Nullable OsProcess up, @Nullable OsProcess leaving, @Nullable String startFailure) {}
 
-    /// Since when the server has not answered, in nanoseconds of the monotonic clock.
+    /// The times since which the server has been starting or unresponsive, in nanoseconds of the
+    /// monotonic clock.
     private record Delay(@Nullable Long starting, @Nullable Long unresponsive) {
         static final Delay NONE = new Delay(null, null);
     }
@@ -37,7 +39,7 @@ public final class ServerRun {
         life.updateAndGet(l -> new Life(null, l.leaving(), problem));
     }
 
-    /// The failure to start on the previous data no longer matters.
+    /// Clears the start failure, which concerned the previous data.
     public void dataReplaced() {
         life.updateAndGet(l -> new Life(l.up(), l.leaving(), null));
     }
@@ -99,7 +101,7 @@ public final class ServerRun {
         return Duration.ofNanos(nanos - Objects.requireNonNull(now.unresponsive()));
     }
 
-    /// The server has answered, or it is down.
+    /// Called when the server has responded, or is down.
     public void delayEnded() {
         delay.set(Delay.NONE);
     }

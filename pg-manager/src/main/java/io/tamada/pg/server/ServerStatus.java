@@ -6,7 +6,7 @@ import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 
-/// Tells how far the server has started.
+/// Determines whether the server is starting, ready or stopping.
 public final class ServerStatus {
 
     private ServerStatus() {}

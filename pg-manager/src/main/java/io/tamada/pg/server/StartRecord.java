@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The configuration that was last in effect on this member's server, kept in the data directory.
 ///
-/// @param fallback null if it was the wanted configuration
+/// @param fallback null if the server runs with the requested configuration
 public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
 
     private static final System.Logger LOG = System.getLogger(StartRecord.class.getName());
@@ -50,7 +50,8 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
         }
     }
 
-    /// Returns null if there is none. A clone or a rewind brings the record of another member.
+    /// Returns null if this member has no record. A clone or a rewind copies the record of another
+    /// member, which is ignored.
     public static @Nullable StartRecord read(DataDirectory data, MemberName name) {
         try {
             ConfigDocument file =

@@ -15,7 +15,7 @@ public final class TaskProblems {
     /// A resolved problem that is still reported for some time.
     public record Notice(Finding problem, Deadline until) {}
 
-    /// @param notArchived a demotion of the cluster could not archive its last WAL
+    /// @param notArchived why a demotion of the cluster could not archive its last WAL
     /// @param rewind why the last rewind must be retried
     /// @param shutdown what blocked the last shutdown
     private record State(

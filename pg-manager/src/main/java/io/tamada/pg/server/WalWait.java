@@ -3,11 +3,11 @@ package io.tamada.pg.server;
 import io.tamada.pg.os.OsProcess;
 import org.jspecify.annotations.Nullable;
 
-/// Tells whether a startup process waits because it has replayed all that it can.
+/// Detects that a startup process is waiting because it has replayed all available WAL.
 ///
-/// Behind a slow archive it always waits for `restore_command`, which it also runs before each
-/// segment that it has. Only when it has run out of WAL does it ask for the same segment again.
-/// Thread-safe.
+/// With a slow archive it is nearly always waiting for `restore_command`, which it runs even for
+/// segments that it has locally. But it requests the same segment again only when it has run out of
+/// WAL. Thread-safe.
 final class WalWait {
     private @Nullable OsProcess startup;
 
@@ -16,8 +16,8 @@ final class WalWait {
 
     private int repetitions;
 
-    /// Recovery reads the checkpoint record, goes back to the redo point, and comes to the record
-    /// again.
+    /// Whether an earlier segment was requested. One repetition is then normal: recovery reads the
+    /// checkpoint record, goes back to the redo point, and reaches the record again.
     private boolean wentBack;
 
     /// Takes a sample of the startup process.
