@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Servers and defaults that others have set up.
+/// Servers and session defaults that were set up outside the agent.
 @Tag("integration")
 class ForeignSurroundingsTest extends ServerFixture {
 

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Before PostgreSQL 12 a standby has its settings in `recovery.conf`, which it reads at its start
-/// alone; before 10 much had other names.
+/// Before PostgreSQL 12 a standby has its settings in `recovery.conf`, which it reads only at
+/// startup. Before PostgreSQL 10 many functions and directories had other names.
 @Tag("integration")
 @Tag("full")
 class OldVersionsTest extends ServerFixture {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What programs, files and people say, understood.
+/// Parsing of program output, PostgreSQL's files and the user's settings.
 class ParsingTest {
 
     @ParameterizedTest

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What depends on the version, on PostgreSQL 12.
+/// The version-dependent tests on PostgreSQL 12.
 @Tag("full")
 @Tag("versions")
 class Postgres12Test extends RealPostgresTest {

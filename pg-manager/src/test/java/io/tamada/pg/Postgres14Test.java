@@ -3,7 +3,7 @@ package io.tamada.pg;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
-/// What depends on the version, on PostgreSQL 14.
+/// The version-dependent tests on PostgreSQL 14.
 @Tag("full")
 @Tag("versions")
 class Postgres14Test extends RealPostgresTest {

@@ -3,7 +3,7 @@ package io.tamada.pg;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
-/// What depends on the version, on PostgreSQL 16.
+/// The version-dependent tests on PostgreSQL 16.
 @Tag("full")
 @Tag("versions")
 class Postgres16Test extends RealPostgresTest {

@@ -3,7 +3,7 @@ package io.tamada.pg;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
-/// What depends on the version, on PostgreSQL 17.
+/// The version-dependent tests on PostgreSQL 17.
 @Tag("full")
 @Tag("versions")
 class Postgres17Test extends RealPostgresTest {

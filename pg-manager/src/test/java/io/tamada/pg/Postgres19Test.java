@@ -2,7 +2,7 @@ package io.tamada.pg;
 
 import java.util.Map;
 
-/// What depends on the version, on PostgreSQL 19.
+/// The version-dependent tests on PostgreSQL 19.
 class Postgres19Test extends RealPostgresTest {
 
     @Override

@@ -2,7 +2,7 @@ package io.tamada.pg;
 
 import java.util.Map;
 
-/// What depends on the version, on PostgreSQL 9.6, whose base backup always syncs.
+/// The version-dependent tests on PostgreSQL 9.6, whose base backup always syncs.
 class Postgres96Test extends RealPostgresTest {
 
     @Override

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The contract on real servers.
+/// Runs the contract tests of the PostgreSQL port on real servers.
 @Tag("integration")
 @Tag("smoke")
 class PostgresManagerContractTest extends PostgresContract implements PostgresContract.World {

@@ -40,7 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What may depend on a server's version, on that of the PATH; on others by its subclasses.
+/// Behaviour that may depend on the PostgreSQL version. This class uses the version on the PATH,
+/// and its subclasses use the others.
 @Tag("integration")
 class RealPostgresTest extends ServerFixture {
 

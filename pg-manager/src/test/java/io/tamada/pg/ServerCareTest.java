@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What doesn't depend on the version of a server, and is tested on that of the PATH alone.
+/// Behaviour that does not depend on the PostgreSQL version, tested only with the version on the
+/// PATH.
 @Tag("integration")
 class ServerCareTest extends ServerFixture {
 

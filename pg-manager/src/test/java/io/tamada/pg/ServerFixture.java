@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests on real servers: each has its own, in a folder of its own.
+/// The base class of tests with real servers. Each test has its own servers and directory.
 public abstract class ServerFixture {
 
     public static final PostgresTask.Stop FAST =

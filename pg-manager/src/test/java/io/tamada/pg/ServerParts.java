@@ -21,7 +21,8 @@ import io.tamada.pg.source.SourceCheck;
 import io.tamada.pg.sql.KeptSession;
 import io.tamada.pg.sql.Sql;
 
-/// Components for a test's server apart from those of its manager, with a session of their own.
+/// Components for a test's server that are separate from those of its manager, and have their own
+/// session.
 public final class ServerParts {
 
     public final ServerSettings settings;

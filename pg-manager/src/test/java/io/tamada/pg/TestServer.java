@@ -40,7 +40,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A real PostgreSQL in a temporary folder on a free loopback port, under a manager of its own.
+/// A real PostgreSQL server with its own manager, in a temporary directory and on a free loopback
+/// port.
 public final class TestServer implements AutoCloseable {
 
     public static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Assumptions;
 
-/// PostgreSQL of a major version other than the machine's, unpacked for the tests; and where that
-/// one is.
+/// Locates the PostgreSQL versions that are unpacked for the tests, and the machine's own version.
 public final class UnpackedServer {
 
     private UnpackedServer() {}

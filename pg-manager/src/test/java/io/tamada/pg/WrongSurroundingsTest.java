@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the user got wrong around a server is told, costs no data, and needs nothing but being put
-/// right.
+/// A mistake in the user's setup is reported and loses no data, and correcting it is enough to
+/// recover.
 @Tag("integration")
 class WrongSurroundingsTest {
 

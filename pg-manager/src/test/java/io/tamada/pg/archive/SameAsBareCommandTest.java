@@ -30,10 +30,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A standby with the agent's files ends as one does that has only the user's `restore_command`.
-///
-/// The same story is told twice, each time with a cluster of its own. A primary is lost, and its
-/// successor archives WAL that the standby lacks. Bare PostgreSQL is the oracle.
+/// A standby with the agent's files ends in the same state as one that has only the user's
+/// `restore_command`. Each scenario runs twice, on separate clusters: a primary is lost, and its
+/// successor archives WAL that the standby lacks. Plain PostgreSQL gives the expected result.
 @Tag("integration")
 class SameAsBareCommandTest extends ServerFixture {
 

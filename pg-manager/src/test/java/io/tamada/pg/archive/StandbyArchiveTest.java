@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Standbys read an archive that is slow, silent, or has less or other WAL than they need.
+/// Standbys read an archive that is slow or unresponsive, or has less or other WAL than they need.
 @Tag("integration")
 class StandbyArchiveTest extends ServerFixture {
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A standby was away while its primary threw WAL away that the standby still needs.
+/// While a standby was down, its primary removed WAL that the standby still needs.
 @Tag("integration")
 class MissingWalTest {
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the probe says of disks that are well, full, and read-only: real ones, in memory.
+/// The storage probe on real in-memory file systems that are healthy, full or read-only.
 @Tag("integration")
 class StorageProbeTest {
 

@@ -22,7 +22,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A reading is a value, proves damage, or is unknown.
+/// A failure to read something is treated as unknown, unless it proves damage.
 @Tag("integration")
 class UnknownStateTest extends ServerFixture {
 

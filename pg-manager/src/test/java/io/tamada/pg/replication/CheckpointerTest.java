@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A standby is promoted while its checkpointer is at work, and reads no configuration.
+/// A standby is promoted while its checkpointer is busy, and so does not reload the configuration.
 @Tag("integration")
 class CheckpointerTest {
 

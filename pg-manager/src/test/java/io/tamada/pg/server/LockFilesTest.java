@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a server leaves that is killed at a bad moment doesn't keep the next one from starting.
+/// The lock files of a killed server do not prevent the next start.
 @Tag("integration")
 class LockFilesTest extends ServerFixture {
 

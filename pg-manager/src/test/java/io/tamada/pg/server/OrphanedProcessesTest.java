@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A rewind that is still at work when its agent is gone.
+/// A `pg_rewind` that is still running after its agent has exited.
 @Tag("integration")
 class OrphanedProcessesTest {
 

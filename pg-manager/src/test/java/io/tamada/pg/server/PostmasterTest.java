@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Which processes of a data directory without a pid file are left alone, and which aren't.
+/// Which processes in a data directory without a PID file are killed, and which are left alone.
 class PostmasterTest {
 
     @TempDir Path folder;

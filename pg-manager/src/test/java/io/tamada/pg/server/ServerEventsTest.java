@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What the user's commands are told of a server's life, and when.
+/// When the user's callbacks and scripts run, and with which arguments.
 @Tag("integration")
 class ServerEventsTest extends ServerFixture {
 

@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What counts as a crash, whichever way a look and a task interleave.
+/// Which exits are crashes, however a probe and a task interleave.
 class ServerRunTest {
 
     private final ServerRun run = new ServerRun();
