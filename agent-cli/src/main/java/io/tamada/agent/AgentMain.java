@@ -7,7 +7,7 @@ import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.configuration.YamlWriter;
 import io.tamada.configuration.launch.AdjacentBackends;
-import io.tamada.configuration.launch.NameCache;
+import io.tamada.configuration.launch.DnsCache;
 import io.tamada.configuration.launch.ProcessName;
 import io.tamada.configuration.launch.SystemdJournal;
 import io.tamada.ha.dcs.DcsProviders;
@@ -70,8 +70,8 @@ public final class AgentMain {
     }
 
     public static void main(String[] arguments) {
-        ProcessName.adopt();
-        NameCache.shorten();
+        ProcessName.setFromLauncher();
+        DnsCache.shorten();
         HeapTrimmer.start();
         // By default Java starts programs through jspawnhelper. An update of Java replaces that
         // helper with one that rejects the running JVM.
@@ -233,7 +233,7 @@ public final class AgentMain {
     }
 
     private int refused(String why) {
-        err.println(SystemdJournal.STDERR.marked(Level.SEVERE, "tamada: " + why));
+        err.println(SystemdJournal.STDERR.withPriority(Level.SEVERE, "tamada: " + why));
         return REFUSED;
     }
 

@@ -62,7 +62,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                                                 : null));
                     }
                     if (request.join() == null) {
-                        found(request, hosts);
+                        generateNewCluster(request, hosts);
                     } else {
                         join(request, request.join(), hosts);
                     }
@@ -100,7 +100,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
         return AgentMain.REFUSED;
     }
 
-    private void found(Request request, List<Host> hosts) throws IOException, InterruptedException {
+    private void generateNewCluster(Request request, List<Host> hosts) throws IOException, InterruptedException {
         // Strict synchronous mode would block the commits of a smaller cluster.
         boolean small = hosts.size() < 3;
         String name = small ? "two-members.yml" : "three-members.yml";
@@ -122,9 +122,9 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                 """
                         .formatted(name);
         Map<String, String> files =
-                texts(MemberFiles.founding(sample, dcs, hosts), preface + InputReader.text(file));
+                texts(MemberFiles.forNewCluster(sample, dcs, hosts), preface + InputReader.text(file));
         if (tls) {
-            files.putAll(new MemberCertificates(new SystemTime()).founding(hosts));
+            files.putAll(new MemberCertificates(new SystemTime()).forNewCluster(hosts));
         }
         write(request.directory(), files);
         if (small) {
@@ -138,7 +138,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
             throws IOException, InterruptedException {
         ConfigDocument member = read(file);
         String dcs = dcs(member);
-        Map<String, ConfigDocument> joining = MemberFiles.joining(member, dcs, hosts);
+        Map<String, ConfigDocument> joining = MemberFiles.forNewMembers(member, dcs, hosts);
         for (String name : namesIn(request.directory(), member)) {
             // A host with the same name is reported later, because its file already exists.
             hosts.stream()
@@ -157,7 +157,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
             }
             files.putAll(
                     new MemberCertificates(new SystemTime())
-                            .joining(request.directory(), trusted(file, member, dcs), hosts));
+                            .forNewMembers(request.directory(), trustedCaFiles(file, member, dcs), hosts));
         }
         write(request.directory(), files);
         if (!tls && !expected.isEmpty()) {
@@ -170,7 +170,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
                             .formatted(String.join(" and ", expected)));
         }
         joining.forEach((name, written) ->
-                MemberFiles.widened(member, written)
+                MemberFiles.wildcardListenSettings(member, written)
                         .forEach(setting ->
                                 warn(
                                         "%s.yml: %s has all addresses, because a host may resolve its own name to 127.0.1.1; to listen on one, give the host's IP address"
@@ -185,7 +185,7 @@ record MembersTask(PrintStream out, PrintStream err, DcsProviders providers) {
 
     /// Returns the member's CA files that are in the directory of its configuration. Any other path
     /// may be meant for another host, and could belong to another cluster on this one.
-    private static List<Path> trusted(Path file, ConfigDocument member, String dcs) {
+    private static List<Path> trustedCaFiles(Path file, ConfigDocument member, String dcs) {
         Path installed = file.toAbsolutePath().normalize();
         return TlsSettings.authorities(member, dcs).stream()
                 .map(Path::of)

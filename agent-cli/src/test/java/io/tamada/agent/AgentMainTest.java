@@ -88,7 +88,7 @@ class AgentMainTest {
     }
 
     @Test
-    void versionAndHelpGoToStdout() {
+    void version_and_help_go_to_stdout() {
         assertThat(run("--version")).isEqualTo(AgentMain.OK);
         assertThat(out.toString(StandardCharsets.UTF_8)).startsWith("tamada ");
         assertThat(run("--help")).isEqualTo(AgentMain.OK);
@@ -98,7 +98,7 @@ class AgentMainTest {
     }
 
     @Test
-    void aWrongCommandLineEndsWithTwo() {
+    void an_invalid_command_line_exits_with_code_2() {
         assertThat(run("--frobnicate")).isEqualTo(AgentMain.USAGE);
         assertThat(run("a.yml", "b.yml")).isEqualTo(AgentMain.USAGE);
         assertThat(run("--print", "a.yml")).isEqualTo(AgentMain.USAGE);
@@ -108,7 +108,7 @@ class AgentMainTest {
     }
 
     @Test
-    void aGoodConfigurationPassesValidationAndIsPrinted() throws IOException {
+    void a_good_configuration_passes_validation_and_is_printed() throws IOException {
         Path file = ShelfConfiguration.write(directory, yaml());
 
         assertThat(run("--validate-config", "--print", file.toString()))
@@ -119,7 +119,7 @@ class AgentMainTest {
     }
 
     @Test
-    void aSecretFromAFileIsPrintedAsTheNameOfTheFile() throws IOException {
+    void a_secret_from_a_file_is_printed_as_the_name_of_the_file() throws IOException {
         Path secret = Files.writeString(directory.resolve("secret"), "from-the-file");
         Path file =
                 ShelfConfiguration.write(
@@ -135,7 +135,7 @@ class AgentMainTest {
     }
 
     @Test
-    void aGeneratedFileThatReplacesAnotherIsNotReadableByEveryone() throws IOException {
+    void a_generated_file_that_replaces_another_is_not_readable_by_everyone() throws IOException {
         Path file = Files.createFile(directory.resolve("existing.yml"));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
 
@@ -146,7 +146,7 @@ class AgentMainTest {
     }
 
     @Test
-    void aFilledInTemplatePassesValidation() throws IOException {
+    void a_filled_in_template_passes_validation() throws IOException {
         Path file = directory.resolve("new/folder/node.yml");
         Map<String, String> variables =
                 Map.of("PATRONI_SHELF_HOST", "10.0.0.9", "PATRONI_SCOPE", "demo");
@@ -170,7 +170,7 @@ class AgentMainTest {
     }
 
     @Test
-    void aServerThatIsNotThereIsOneLineWithoutThePassword() {
+    void an_unreachable_server_is_reported_in_one_line_without_the_password() {
         String dsn = "host=127.0.0.1 port=1 password=open-sesame";
         assertThat(run("--generate-config", "--dsn", dsn)).isEqualTo(AgentMain.REFUSED);
         assertThat(errors().lines()).hasSize(1).first().asString().contains("127.0.0.1:1");
@@ -178,7 +178,7 @@ class AgentMainTest {
     }
 
     @Test
-    void everyProblemIsToldInOneRun() {
+    void one_run_reports_every_problem() {
         String said =
                 validate(
                         "scope: demo\nnmae: x\nshelf: {}\nrestapi: {listen: nowhere}\npostgresql: {data_dir: /x, use_pg_rewind: perhaps}\n");
@@ -195,7 +195,7 @@ class AgentMainTest {
     }
 
     @Test
-    void aStartThatCantWorkIsOneLineAndChangesNothing() throws IOException {
+    void a_refused_start_prints_one_line_and_changes_nothing() throws IOException {
         for (String broken :
                 List.of(
                         "scope: [a\nname: b\n",
@@ -218,19 +218,19 @@ class AgentMainTest {
     }
 
     @Test
-    void aMissingFileIsToldSo() {
+    void a_missing_file_is_reported() {
         assertThat(run(directory.resolve("none.yml").toString())).isEqualTo(AgentMain.REFUSED);
         assertThat(errors()).contains("no such file or directory");
     }
 
     @Test
-    void noConfigurationAtAllIsToldSo() {
+    void a_missing_configuration_is_reported() {
         assertThat(run()).isEqualTo(AgentMain.REFUSED);
         assertThat(errors()).contains("tamada CONFIG.yml");
     }
 
     @Test
-    void aPortInUseIsNamed() throws IOException {
+    void a_port_in_use_is_named() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String yaml =
                     yaml().replaceFirst(
@@ -249,13 +249,13 @@ class AgentMainTest {
     }
 
     @Test
-    void anAddressOfAnotherMachineIsNamed() throws IOException {
+    void an_address_of_another_machine_is_named() throws IOException {
         assertThat(validate(yaml().replaceFirst("listen: 127.0.0.1", "listen: 192.0.2.77")))
                 .contains("'192.0.2.77' is not an address of this host");
     }
 
     @Test
-    void missingProgramsAreNamed() throws IOException {
+    void missing_programs_are_named() throws IOException {
         Files.delete(programs.resolve("initdb"));
 
         assertThat(validate(yaml()))
@@ -263,14 +263,14 @@ class AgentMainTest {
     }
 
     @Test
-    void aDataDirectoryThatCantBeUsedIsNamed() throws IOException {
+    void a_data_directory_that_cant_be_used_is_named() throws IOException {
         Files.createFile(directory.resolve("data"));
 
         assertThat(validate(yaml())).contains("is a file; specify a directory");
     }
 
     @Test
-    void whatALaterStepCanCreateIsOnlyAWarning() throws IOException {
+    void a_missing_path_that_a_deployment_can_create_later_is_only_a_warning() throws IOException {
         Path logs = directory.resolve("logs");
         Path file = ShelfConfiguration.write(directory, yaml() + "log: {dir: " + logs + "}\n");
 
@@ -282,7 +282,7 @@ class AgentMainTest {
     }
 
     @Test
-    void whatPostgresCanRunWithoutDoesNotStopTheStart() throws IOException {
+    void what_postgres_can_run_without_does_not_stop_the_start() throws IOException {
         Files.delete(programs.resolve("initdb"));
         String yaml =
                 yaml().replace("postgresql:\n  listen: ", "postgresql:\n  listen: 192.0.2.77,");
@@ -300,7 +300,7 @@ class AgentMainTest {
     }
 
     @Test
-    void anotherOperatingSystemIsRefusedInOneLine() {
+    void another_operating_system_is_refused_in_one_line() {
         AgentMain main = new AgentMain(print(out), print(err), Map.of());
         assertThat(main.refusesSystem("Linux")).isFalse();
         assertThat(main.refusesSystem("Mac OS X")).isFalse();

@@ -61,7 +61,7 @@ class GeneratedConfigurationTest {
 
     /// And without an agent it would go on as it did.
     @Test
-    void aRunningServerIsTakenOverAsItIs() throws Throwable {
+    void a_running_server_is_taken_over_as_it_is() throws Throwable {
         Path file = directory.resolve("made/node.yml");
         Path socket = directory.resolve("notify");
         try (PlainServer server = PlainServer.start(directory, port, "work_mem = 5MB")) {
@@ -103,7 +103,7 @@ class GeneratedConfigurationTest {
     }
 
     @Test
-    void accessRulesAreCopiedAsPostgresReadsThemOrLeftOutWithAWarning() throws Exception {
+    void access_rules_are_copied_as_postgres_reads_them_or_left_out_with_a_warning() throws Exception {
         Path file = directory.resolve("node.yml");
         String dsn = "host=%s port=%d user=postgres".formatted(directory, port);
         String[] generate = {"--generate-config", "--dsn", dsn, file.toString()};
@@ -142,7 +142,7 @@ class GeneratedConfigurationTest {
     }
 
     @Test
-    void theEntriesOfPgHostsAreCopied() throws Exception {
+    void the_entries_of_pg_hosts_are_copied() throws Exception {
         Path file = directory.resolve("node.yml");
         String dsn = "host=%s port=%d user=postgres".formatted(directory, port);
         try (PlainServer server = PlainServer.start(directory, port, "")) {
@@ -170,7 +170,7 @@ class GeneratedConfigurationTest {
 
     /// As people do it: the template to a file, an editor, a start.
     @Test
-    void aFilledInTemplateMakesACluster() throws Exception {
+    void a_filled_in_template_makes_a_cluster() throws Exception {
         Path file = directory.resolve("node.yml");
         environment.put("PATRONI_POSTGRESQL_BIN_DIR", PlainServer.programs().toString());
         environment.put("PATRONI_POSTGRESQL_LISTEN", "127.0.0.1:" + port);

@@ -96,7 +96,7 @@ class MalformedConfigurationTest {
     @TempDir private Path directory;
 
     @Test
-    void slipsInAFile() {
+    void slips_in_a_file() {
         Random random = new Random(5);
         for (int i = 0; i < FILES; i++) {
             String yaml = slipped(YAML, random);
@@ -106,7 +106,7 @@ class MalformedConfigurationTest {
     }
 
     @Test
-    void slipsInTheEnvironment() {
+    void typos_in_variables_are_reported_without_stack_traces_or_passwords() {
         Random random = new Random(6);
         for (int i = 0; i < ENVIRONMENTS; i++) {
             Map<String, String> variables = new TreeMap<>(VARIABLES);
@@ -125,7 +125,7 @@ class MalformedConfigurationTest {
     }
 
     @Test
-    void slipsInADocumentInTheEnvironment() {
+    void typos_in_patroni_configuration_are_reported_without_stack_traces_or_passwords() {
         Random random = new Random(7);
         for (int i = 0; i < ENVIRONMENTS; i++) {
             String yaml = slipped(YAML, random);

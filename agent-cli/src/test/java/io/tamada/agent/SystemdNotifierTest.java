@@ -12,12 +12,12 @@ class SystemdNotifierTest {
     @TempDir private Path directory;
 
     @Test
-    void eachStateIsOneMessage() throws Throwable {
+    void each_state_is_one_message() throws Throwable {
         hearsAll(directory.resolve("notify").toString());
     }
 
     @Test
-    void theAbstractNamespaceIsMeantByAnAt() throws Throwable {
+    void a_leading_at_sign_selects_the_abstract_namespace() throws Throwable {
         hearsAll("@tamada-notice-" + ProcessHandle.current().pid());
     }
 
@@ -44,7 +44,7 @@ class SystemdNotifierTest {
     }
 
     @Test
-    void aMessageWithoutAListenerIsDropped() throws Throwable {
+    void a_message_without_a_listener_is_dropped() throws Throwable {
         String path = directory.resolve("late").toString();
         SystemdNotifier notice = new SystemdNotifier(path);
         notice.ready();
@@ -56,7 +56,7 @@ class SystemdNotifierTest {
     }
 
     @Test
-    void nothingIsSentWithoutAnAddressOrToATruncatedOne() throws Throwable {
+    void nothing_is_sent_without_an_address_or_to_a_truncated_one() throws Throwable {
         String name = "@tamada-long-" + ProcessHandle.current().pid();
         String longest = name + "x".repeat(107 - name.length());
         try (NotifySocket manager = new NotifySocket(longest)) {

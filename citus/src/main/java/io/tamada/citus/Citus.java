@@ -35,7 +35,7 @@ public final class Citus implements AutoCloseable {
     }
 
     /// Sends events to other members with `POST /citus`.
-    public interface Relay {
+    public interface EventSender {
         /// Sends one event.
         ///
         /// @return null if it was delivered, otherwise the problem
@@ -66,7 +66,7 @@ public final class Citus implements AutoCloseable {
             IntFunction<DistributedConfigStore> stores,
             Databases databases,
             @Nullable String login,
-            Relay relay,
+            EventSender relay,
             TimeSource time) {
         this.settings = settings;
         this.stores = stores;
@@ -96,11 +96,11 @@ public final class Citus implements AutoCloseable {
 
     /// Handles an event that another group sent with `POST /citus`, and returns when it has been
     /// processed. Ignores events that are invalid or not meant for this member.
-    public void hear(Map<String, @Nullable Object> document) throws InterruptedException {
+    public void handleEvent(Map<String, @Nullable Object> document) throws InterruptedException {
         GroupEvent event = GroupEvent.of(document);
         Coordinator here = coordinator;
         if (event != null && here != null) {
-            here.hear(event);
+            here.handleEvent(event);
         }
     }
 

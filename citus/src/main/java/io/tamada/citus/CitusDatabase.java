@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///   needed
 record CitusDatabase(Citus.Databases databases, String name, @Nullable String login) {
 
-    private static final String ALWAYS_THERE = "postgres";
+    private static final String MAINTENANCE_DATABASE = "postgres";
 
     private static final String ADD_LOGIN =
             "INSERT INTO pg_dist_authinfo VALUES (0, current_user, ?) ON CONFLICT ";
@@ -42,8 +42,8 @@ record CitusDatabase(Citus.Databases databases, String name, @Nullable String lo
 
     private void prepare(@Nullable NodeAddress coordinator, String addLogin, String setCoordinator)
             throws SQLException {
-        if (!name.equals(ALWAYS_THERE)) {
-            try (Connection connection = databases.open(ALWAYS_THERE)) {
+        if (!name.equals(MAINTENANCE_DATABASE)) {
+            try (Connection connection = databases.open(MAINTENANCE_DATABASE)) {
                 configure(connection);
                 create(connection);
             }
@@ -67,7 +67,7 @@ record CitusDatabase(Citus.Databases databases, String name, @Nullable String lo
     }
 
     private void create(Connection connection) throws SQLException {
-        if (Sql.finds(connection, "SELECT 1 FROM pg_database WHERE datname = ?", name)) {
+        if (Sql.returnsRow(connection, "SELECT 1 FROM pg_database WHERE datname = ?", name)) {
             return;
         }
         try (Statement statement = connection.createStatement()) {

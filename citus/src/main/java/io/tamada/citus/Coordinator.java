@@ -51,7 +51,7 @@ final class Coordinator implements AutoCloseable {
     private final Thread thread;
 
     /// The `before_demote` events that wait for the handovers of other groups to end, oldest first.
-    private final Map<Integer, Message> turns = new LinkedHashMap<>();
+    private final Map<Integer, Message> waitingDemotions = new LinkedHashMap<>();
 
     /// The leaders that have announced that they accept writes. Their published status may be
     /// older.
@@ -95,7 +95,7 @@ final class Coordinator implements AutoCloseable {
     }
 
     /// Returns when the event has been processed in all databases, or its timeout has expired.
-    void hear(GroupEvent event) throws InterruptedException {
+    void handleEvent(GroupEvent event) throws InterruptedException {
         Message message =
                 new Message(
                         event,
@@ -150,7 +150,7 @@ final class Coordinator implements AutoCloseable {
         }
         keepers.forEach(NodeTableKeeper::beginCycle);
         try {
-            followEvents();
+            processEvents();
             compare(Group.coordinator(own, status.member()));
             // Look for new groups only outside a handover. Clients wait for a handover, and opening a DCS connection
             // would delay its next event.
@@ -169,31 +169,31 @@ final class Coordinator implements AutoCloseable {
     ///
     /// A group waits until no other group has a handover in any database. Otherwise two groups could each hold the lock
     /// in one database, and wait for each other.
-    private void followEvents() throws InterruptedException {
+    private void processEvents() throws InterruptedException {
         List<Message> arrived = new ArrayList<>();
         inbox.drainTo(arrived);
         for (Message message : arrived) {
             NodeAddress leader = verifiedLeader(message);
             if (leader != null) {
-                Message superseded = turns.remove(message.event().group());
+                Message superseded = waitingDemotions.remove(message.event().group());
                 if (superseded != null) {
                     superseded.dismiss();
                 }
                 if (message.event().kind() == GroupEvent.Kind.BEFORE_DEMOTE) {
-                    turns.put(message.event().group(), message);
+                    waitingDemotions.put(message.event().group(), message);
                 } else {
-                    follow(message, leader);
+                    startHandover(message, leader);
                 }
             }
         }
-        for (Message message : List.copyOf(turns.values())) {
+        for (Message message : List.copyOf(waitingDemotions.values())) {
             int group = message.event().group();
             if (inHandover().allMatch(other -> other == group)) {
-                turns.remove(group);
+                waitingDemotions.remove(group);
                 // The leader may have changed during the wait.
                 NodeAddress leader = message.expiry().hasPassed() ? null : verifiedLeader(message);
                 if (leader != null) {
-                    follow(message, leader);
+                    startHandover(message, leader);
                 }
             }
         }
@@ -219,7 +219,7 @@ final class Coordinator implements AutoCloseable {
         return address;
     }
 
-    private void follow(Message message, NodeAddress leader) {
+    private void startHandover(Message message, NodeAddress leader) {
         GroupEvent event = message.event();
         if (event.kind() == GroupEvent.Kind.AFTER_PROMOTE) {
             promoted.put(event.group(), event.leader());
@@ -264,10 +264,10 @@ final class Coordinator implements AutoCloseable {
     }
 
     private void release() {
-        List<Message> unanswered = new ArrayList<>(turns.values());
+        List<Message> unanswered = new ArrayList<>(waitingDemotions.values());
         inbox.drainTo(unanswered);
         unanswered.forEach(Message::dismiss);
-        turns.clear();
+        waitingDemotions.clear();
         promoted.clear();
         keepers.forEach(NodeTableKeeper::release);
         groups.close();

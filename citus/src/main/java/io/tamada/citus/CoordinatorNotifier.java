@@ -31,7 +31,7 @@ final class CoordinatorNotifier implements AutoCloseable {
     private static final int ATTEMPTS_MAX = 20;
 
     private final IntFunction<DistributedConfigStore> stores;
-    private final Citus.Relay relay;
+    private final Citus.EventSender relay;
     private final TimeSource time;
     private final Duration retryDelay;
     private final ScheduledExecutorService thread =
@@ -42,7 +42,7 @@ final class CoordinatorNotifier implements AutoCloseable {
 
     CoordinatorNotifier(
             IntFunction<DistributedConfigStore> stores,
-            Citus.Relay relay,
+            Citus.EventSender relay,
             TimeSource time,
             Duration retryDelay) {
         this.stores = stores;

@@ -49,8 +49,8 @@ final class Differences {
                 "could not update group " + group + " in pg_dist_node of database " + database);
     }
 
-    boolean lasts(int group) {
-        return rows.lasts(String.valueOf(group));
+    boolean isOverdue(int group) {
+        return rows.isOverdue(String.valueOf(group));
     }
 
     boolean anyIsRecent() {

@@ -20,13 +20,13 @@ record NodeAddress(String host, int port) {
                 return null;
             }
             // Parsed here because URI rejects host names with underscores, which containers use.
-            String place = authority.substring(authority.lastIndexOf('@') + 1);
-            int colon = place.lastIndexOf(':');
-            boolean hasPort = colon > place.lastIndexOf(']');
-            String host = hasPort ? place.substring(0, colon) : place;
+            String hostAndPort = authority.substring(authority.lastIndexOf('@') + 1);
+            int colon = hostAndPort.lastIndexOf(':');
+            boolean hasPort = colon > hostAndPort.lastIndexOf(']');
+            String host = hasPort ? hostAndPort.substring(0, colon) : hostAndPort;
             return new NodeAddress(
                     host.replaceAll("[\\[\\]]", ""),
-                    hasPort ? Integer.parseInt(place.substring(colon + 1)) : DEFAULT_PORT);
+                    hasPort ? Integer.parseInt(hostAndPort.substring(colon + 1)) : DEFAULT_PORT);
         } catch (IllegalArgumentException e) {
             return null;
         }

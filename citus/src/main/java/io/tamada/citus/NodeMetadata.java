@@ -92,7 +92,7 @@ final class NodeMetadata implements AutoCloseable {
     }
 
     boolean hasShards(int group) throws SQLException {
-        return Sql.finds(connection, SHARDS, group);
+        return Sql.returnsRow(connection, SHARDS, group);
     }
 
     /// @param cooldown how long transactions on a node may continue when its address changes

@@ -11,7 +11,7 @@ final class Sql {
     private Sql() {}
 
     /// Whether a query returns a row.
-    static boolean finds(Connection connection, String sql, Object value) throws SQLException {
+    static boolean returnsRow(Connection connection, String sql, Object value) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             statement.setObject(1, value);
             try (ResultSet found = statement.executeQuery()) {

@@ -7,7 +7,7 @@ import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.ha.port.internal.ListenedPostgres;
+import io.tamada.ha.port.internal.NotifyingPostgresControl;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
@@ -25,17 +25,17 @@ class CitusListenerTest {
 
     /// What it doesn't pass on, the server behind it would never be asked.
     @Test
-    void everythingThatTheEngineAsksForIsPassedOn() {
-        assertThat(names(ListenedPostgres.class)).containsAll(names(PostgresControl.class));
+    void every_method_of_the_control_is_forwarded() {
+        assertThat(names(NotifyingPostgresControl.class)).containsAll(names(PostgresControl.class));
     }
 
     @Test
-    void whoWaitsForAStopThatIsCancelledGoesOn() throws InterruptedException {
+    void paused_queries_resume_when_a_stop_is_cancelled() throws InterruptedException {
         TimeSource time = new SystemTime();
         IdlePostgres server = IdlePostgres.primary();
         List<String> told = new ArrayList<>();
         PostgresControl postgres =
-                new ListenedPostgres(server, List.of(new CitusListener(new Cancelling(told))));
+                new NotifyingPostgresControl(server, List.of(new CitusListener(new Cancelling(told))));
         assertThat(postgres.look(Deadline.after(time, Duration.ofSeconds(9))))
                 .isInstanceOf(LocalPostgres.Primary.class);
 

@@ -18,7 +18,7 @@ class CitusSettingsTest {
     }
 
     @Test
-    void citusIsTheFirstLibraryWhateverElseIsLoaded() {
+    void citus_is_the_first_library_whatever_else_is_loaded() {
         assertThat(parameters(Map.of()).root())
                 .isEqualTo(
                         Map.of(
@@ -40,7 +40,7 @@ class CitusSettingsTest {
     }
 
     @Test
-    void theUsersConnectionOptionsAreKept() {
+    void the_users_connection_options_are_kept() {
         String own = "sslmode=verify-full keepalives_idle = 60 sslrootcert='/a b/ca.pem'";
         assertThat(parameters(Map.of("citus.node_conninfo", own)).at("citus.node_conninfo"))
                 .isEqualTo(
@@ -48,7 +48,7 @@ class CitusSettingsTest {
     }
 
     @Test
-    void preparedTransactionsAreLeftAsTheyWereAskedFor() {
+    void a_configured_max_prepared_transactions_is_kept() {
         assertThat(
                         parameters(Map.of("max_connections", 50, "max_prepared_transactions", 0))
                                 .at("max_prepared_transactions"))
@@ -60,7 +60,7 @@ class CitusSettingsTest {
     }
 
     @Test
-    void eventsAreThoseOfPatroni() {
+    void events_have_patronis_format() {
         Map<String, @Nullable Object> sent =
                 Map.of(
                         "type",
@@ -82,7 +82,7 @@ class CitusSettingsTest {
     }
 
     @Test
-    void addressesAreReadFromWhatMembersPublish() {
+    void addresses_are_read_from_what_members_publish() {
         assertThat(NodeAddress.of("postgres://[::1]:5433/postgres"))
                 .isEqualTo(new NodeAddress("::1", 5433));
         assertThat(NodeAddress.of("postgres://db1/postgres"))

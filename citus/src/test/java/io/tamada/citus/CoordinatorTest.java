@@ -104,7 +104,7 @@ class CoordinatorTest {
             Coordinator coordinator, GroupEvent.Kind kind, int group, String leader) {
         FutureTask<Boolean> sending =
                 new FutureTask<>(() -> {
-                    coordinator.hear(event(kind, group, leader));
+                    coordinator.handleEvent(event(kind, group, leader));
                     return true;
                 });
         Thread.ofVirtual().start(sending);
@@ -154,7 +154,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void aLostEventIsRetriedOnlyUntilTheNextOne() throws InterruptedException {
+    void a_lost_event_is_retried_only_until_the_next_one() throws InterruptedException {
         List<String> sent = new CopyOnWriteArrayList<>();
         try (HaAgent c1 = member(0, "c1");
                 CoordinatorNotifier notifier = notifier(sent)) {
@@ -172,7 +172,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void aLostHostTakesSeveralPrimariesWithIt() {
+    void several_groups_fail_over_when_their_shared_host_is_lost() {
         CitusDatabaseInMemory database =
                 new CitusDatabaseInMemory(
                         new NodeTable(
@@ -201,7 +201,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void aGroupDoesNotWaitForTheQueriesOfAnother() {
+    void a_group_does_not_wait_for_the_queries_of_another() {
         CitusDatabaseInMemory database =
                 database(row(1, 0, "c1", true), row(2, 1, "a1", true), row(3, 2, "b1", true));
         CountDownLatch query = database.query(2);
@@ -218,7 +218,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void aSecondPlannedStopIsAnsweredOnlyAfterItsQueriesArePaused() throws Exception {
+    void a_second_planned_stop_is_answered_only_after_its_queries_are_paused() throws Exception {
         CitusDatabaseInMemory database =
                 database(row(1, 0, "c1", true), row(2, 1, "a1", true), row(3, 2, "b1", true));
         try (HaAgent c1 = member(0, "c1");
@@ -226,17 +226,17 @@ class CoordinatorTest {
                 HaAgent b1 = member(2, "b1");
                 Coordinator coordinator = coordinator(c1, database)) {
             awaitPrimaries(c1, a1, b1);
-            coordinator.hear(event(GroupEvent.Kind.BEFORE_DEMOTE, 1, "a1"));
+            coordinator.handleEvent(event(GroupEvent.Kind.BEFORE_DEMOTE, 1, "a1"));
             FutureTask<List<String>> second =
                     new FutureTask<>(() -> {
-                        coordinator.hear(event(GroupEvent.Kind.BEFORE_DEMOTE, 2, "b1"));
+                        coordinator.handleEvent(event(GroupEvent.Kind.BEFORE_DEMOTE, 2, "b1"));
                         return List.copyOf(database.calls());
                     });
             Thread sender = Thread.ofVirtual().start(second);
             Eventually.await(
                     "the second event has been sent",
                     () -> second.isDone() || sender.getState() == Thread.State.TIMED_WAITING);
-            coordinator.hear(event(GroupEvent.Kind.AFTER_PROMOTE, 1, "a1"));
+            coordinator.handleEvent(event(GroupEvent.Kind.AFTER_PROMOTE, 1, "a1"));
 
             assertThat(second.get())
                     .containsExactly(
@@ -245,7 +245,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void aPlannedStopIsAnsweredAfterEveryDatabaseThatExistsHasPausedItsQueries() throws Exception {
+    void a_planned_stop_is_answered_after_every_database_that_exists_has_paused_its_queries() throws Exception {
         CitusDatabaseInMemory shop = database(row(1, 0, "c1", true), row(2, 1, "a1", true));
         CitusDatabaseInMemory billing = database(row(1, 0, "c1", true), row(2, 1, "a1", true));
         CountDownLatch query = billing.query(2);
@@ -258,7 +258,7 @@ class CoordinatorTest {
             Eventually.holdsFor("the stop waits", Duration.ofMillis(300), () -> !stop.isDone());
             query.countDown();
             stop.get();
-            coordinator.hear(event(GroupEvent.Kind.AFTER_PROMOTE, 1, "a1"));
+            coordinator.handleEvent(event(GroupEvent.Kind.AFTER_PROMOTE, 1, "a1"));
 
             assertThat(List.of(shop.calls(), billing.calls()))
                     .containsOnly(List.of("update a1-demoted", "update a1", "commit"));
@@ -266,7 +266,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void aPlannedStopPausesNoDatabaseWhileAnotherGroupChangesInOne() throws Exception {
+    void a_planned_stop_pauses_no_database_while_another_group_changes_in_one() throws Exception {
         CitusDatabaseInMemory shop =
                 database(row(1, 0, "c1", true), row(2, 1, "a2", true), row(3, 2, "b1", true));
         CitusDatabaseInMemory billing =
@@ -291,7 +291,7 @@ class CoordinatorTest {
 
     /// Citus would terminate the failover's transaction to get its lock on the table.
     @Test
-    void aPlannedStopWaitsForTheFailoverOfAnotherGroup() throws Exception {
+    void a_planned_stop_waits_for_the_failover_of_another_group() throws Exception {
         CitusDatabaseInMemory database =
                 database(row(1, 0, "c1", true), row(2, 1, "a1", true), row(3, 2, "b1", true));
         try (HaAgent c1 = member(0, "c1");
@@ -299,22 +299,22 @@ class CoordinatorTest {
                 HaAgent b1 = member(2, "b1");
                 Coordinator coordinator = coordinator(c1, database)) {
             awaitPrimaries(c1, a1, b1);
-            coordinator.hear(event(GroupEvent.Kind.BEFORE_PROMOTE, 1, "a1"));
+            coordinator.handleEvent(event(GroupEvent.Kind.BEFORE_PROMOTE, 1, "a1"));
             FutureTask<List<String>> stop =
                     new FutureTask<>(() -> {
-                        coordinator.hear(event(GroupEvent.Kind.BEFORE_DEMOTE, 2, "b1"));
+                        coordinator.handleEvent(event(GroupEvent.Kind.BEFORE_DEMOTE, 2, "b1"));
                         return List.copyOf(database.calls());
                     });
             Thread.ofVirtual().start(stop);
             Eventually.holdsFor("the stop waits", Duration.ofMillis(500), () -> !stop.isDone());
-            coordinator.hear(event(GroupEvent.Kind.AFTER_PROMOTE, 1, "a1"));
+            coordinator.handleEvent(event(GroupEvent.Kind.AFTER_PROMOTE, 1, "a1"));
 
             assertThat(stop.get()).containsExactly("commit", "update b1-demoted");
         }
     }
 
     @Test
-    void rowsAreMaintainedInTheNontransactionalMode() {
+    void rows_are_maintained_in_the_nontransactional_mode() {
         // The new primary of group 1 has a standby's row, which is removed before it is added.
         CitusDatabaseInMemory database =
                 database(row(1, 0, "c1", true), row(2, 0, "c2", false), row(3, 1, "a1", false));
@@ -334,7 +334,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void aGroupAfterAGapIsRegisteredWithoutAnEvent() {
+    void a_group_after_a_gap_is_registered_without_an_event() {
         CitusDatabaseInMemory database = database(row(1, 0, "c1", true));
         try (HaAgent c1 = member(0, "c1");
                 HaAgent b1 = member(2, "b1")) {
@@ -346,7 +346,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void gapsOfUpToTenNumbersAreSearched() throws InterruptedException {
+    void gaps_of_up_to_ten_numbers_are_searched() throws InterruptedException {
         for (int group : List.of(11, 22, 34)) {
             try (DistributedConfigStore own = store(group, "a1", StoreNetwork.PERFECT)) {
                 var _ =
@@ -368,7 +368,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void noRowIsRemovedWhileCitusSynchronizesItsMetadata() {
+    void no_row_is_removed_while_citus_synchronizes_its_metadata() {
         CitusDatabaseInMemory database = database(row(1, 0, "c1", true), row(2, 0, "c2", false));
         database.synced(false);
         try (HaAgent c2 = member(0, "c2");
@@ -384,7 +384,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void aNewCoordinatorCorrectsItsRowWithoutWaitingForLoopWait() {
+    void a_new_coordinator_corrects_its_row_without_waiting_for_loop_wait() {
         CitusDatabaseInMemory database = database(row(1, 0, "c1", true));
         try (HaAgent c2 = member(0, "c2", 3600);
                 Coordinator _ = coordinator(c2, database)) {
@@ -393,7 +393,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void onlyAFailureThatLastsIsAProblem() {
+    void only_a_persistent_failure_is_reported() {
         ManualTime clock = new ManualTime();
         Differences differences = new Differences(clock, "shop");
         differences.observed(Set.of(2));
@@ -411,7 +411,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void aStoreThatDoesNotAnswerIsOpenedAnew() throws InterruptedException {
+    void the_client_of_an_unreachable_dcs_is_reopened() throws InterruptedException {
         try (DistributedConfigStore own = store(1, "a1", StoreNetwork.PERFECT)) {
             var _ =
                     own.write(

@@ -19,7 +19,7 @@ class NodeTableTest {
     private static final int STEPS_MAX = 10;
 
     @Test
-    void everyTableGetsInLineWithEveryGroup() {
+    void every_table_converges_to_the_state_of_the_group() {
         int worlds = 0;
         for (NodeAddress leader : SERVERS) {
             for (Set<NodeAddress> standbys : subsets(SERVERS)) {
@@ -42,7 +42,7 @@ class NodeTableTest {
     }
 
     @Test
-    void nothingIsTouchedWhileThePrimaryChanges() {
+    void nothing_is_touched_while_the_primary_changes() {
         assertThat(
                         new NodeTable(List.of(new Row(1, 1, SERVERS.getFirst(), true)), true)
                                 .registration(new Group(1, null, Set.of(), false)))
@@ -50,7 +50,7 @@ class NodeTableTest {
     }
 
     @Test
-    void aRetiredGroupLosesAllRowsAndItsPrimaryFirst() {
+    void a_retired_group_loses_all_rows_and_its_primary_first() {
         for (NodeTable before : tables()) {
             Group retired = new Group(1, null, Set.of(), true);
             assertThat(inLine(before, retired).rows()).isEmpty();

@@ -51,7 +51,7 @@ public final class ClientBuilder {
 
     /// The default clock. The agent's clock makes the JVM warn about native access, and a client
     /// does not need it because it holds no lease.
-    private TimeSource time = new SystemTime.Brief();
+    private TimeSource time = new SystemTime.WithoutSuspendTime();
 
     private Sleeper sleeper = Sleeper.REAL_TIME;
     private boolean deferTls;

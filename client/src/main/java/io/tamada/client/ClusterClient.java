@@ -2,7 +2,7 @@ package io.tamada.client;
 
 import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.internal.AgentSurvey;
-import io.tamada.client.internal.CallLimit;
+import io.tamada.client.internal.CallTimeout;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.ConfigWait;
 import io.tamada.client.internal.GroupView;
@@ -15,7 +15,7 @@ import io.tamada.client.internal.PrimaryTracker;
 import io.tamada.client.internal.RestReply;
 import io.tamada.client.internal.Results;
 import io.tamada.client.internal.config.ConfigEdit;
-import io.tamada.client.internal.config.ConfigPast;
+import io.tamada.client.internal.config.ConfigHistoryReader;
 import io.tamada.client.internal.journal.ClusterJournal;
 import io.tamada.client.internal.upgrade.MajorUpgrade;
 import io.tamada.configuration.ConfigurationReader;
@@ -398,14 +398,14 @@ public final class ClusterClient implements AutoCloseable {
     /// Other unknown keys are stored. The progress listener gets a warning if the change ends
     /// synchronous replication, or if a member's local configuration overrides it.
     public OperationResult editConfig(UnaryOperator<ConfigDocument> change) {
-        return checked(access -> new ConfigEdit(access, ConfigTrial.IF_NEEDED).apply(change));
+        return runChecked(access -> new ConfigEdit(access, ConfigTrial.IF_NEEDED).apply(change));
     }
 
     /// Like [#editConfig(UnaryOperator)], but refuses only an empty result and invalid values of
     /// the cluster's own settings, such as `ttl`. A member still does not apply settings that its
     /// PostgreSQL cannot run with.
     public OperationResult forceConfig(UnaryOperator<ConfigDocument> change) {
-        return checked(access -> new ConfigEdit(access, ConfigTrial.NONE).apply(change));
+        return runChecked(access -> new ConfigEdit(access, ConfigTrial.NONE).apply(change));
     }
 
     /// Asks every member to try the result of the function, and changes nothing. If the function
@@ -424,7 +424,7 @@ public final class ClusterClient implements AutoCloseable {
     /// unreachable, or has not confirmed the configuration within twice `loop_wait` plus 30
     /// seconds.
     public OperationResult awaitConfig(Predicate<MemberStatus> chosen) {
-        return checked(access ->
+        return runChecked(access ->
                 ConfigWait.await(access, access.dcs().readAll(), chosen, _ -> true).result());
     }
 
@@ -432,7 +432,7 @@ public final class ClusterClient implements AutoCloseable {
     ///
     /// @throws ClientException if no member keeps a history
     public List<ConfigRevision> configHistory() {
-        return new ConfigPast(callOnCluster()).history();
+        return new ConfigHistoryReader(callOnCluster()).history();
     }
 
     /// Returns the dynamic configuration as it was before its last changes. The `pause` setting is
@@ -442,7 +442,7 @@ public final class ClusterClient implements AutoCloseable {
     /// @throws ClientException.InvalidRequest if no member remembers it, if it would promote or
     ///   demote the cluster, or if it had a secret that has changed since
     public ConfigDocument previousConfig(ConfigDocument current, int steps) {
-        return new ConfigPast(callOnCluster()).previous(current, steps, null);
+        return new ConfigHistoryReader(callOnCluster()).previous(current, steps, null);
     }
 
     /// Like [#previousConfig(ConfigDocument, int)], but asks for the secrets that have changed
@@ -452,7 +452,7 @@ public final class ClusterClient implements AutoCloseable {
     ///   the mask stands for
     public ConfigDocument previousConfig(
             ConfigDocument current, int steps, UnaryOperator<String> secrets) {
-        return new ConfigPast(callOnCluster()).previous(current, steps, secrets);
+        return new ConfigHistoryReader(callOnCluster()).previous(current, steps, secrets);
     }
 
     /// Restores the dynamic configuration as it was before the last changes. A pause is left as it
@@ -461,9 +461,9 @@ public final class ClusterClient implements AutoCloseable {
     ///
     /// @param steps the number of changes to undo, at least 1
     public OperationResult undoConfig(int steps) {
-        return checked(access ->
+        return runChecked(access ->
                 new ConfigEdit(access, ConfigTrial.NONE)
-                        .apply(current -> new ConfigPast(access).previous(current, steps, null)));
+                        .apply(current -> new ConfigHistoryReader(access).previous(current, steps, null)));
     }
 
     /// Reloads the configuration file of a member, and fails if the member cannot apply it. The
@@ -504,11 +504,11 @@ public final class ClusterClient implements AutoCloseable {
     ///
     /// @param wait whether to wait until the standby runs again
     public OperationResult reinitialize(String member, boolean wait) {
-        return checked(access -> {
+        return runChecked(access -> {
             Operation<?> clone =
                     new Operations(() -> access, false)
                             .reinitialize(List.of(access.member(member)), ReinitRequest.DEFAULT);
-            return wait ? clone.completed() : clone.requested();
+            return wait ? clone.sendAndWait() : clone.sendRequest();
         });
     }
 
@@ -573,13 +573,13 @@ public final class ClusterClient implements AutoCloseable {
     /// back.
     public OperationResult upgrade(UpgradeOptions options) {
         return Results.repeatable(
-                checked(access ->
+                runChecked(access ->
                         new MajorUpgrade(access)
                                 .rejoin(options)
                                 .orElseGet(() ->
                                         new Operations(() -> access, false)
                                                 .upgrade(options)
-                                                .completed())));
+                                                .sendAndWait())));
     }
 
     /// Waits for an upgrade that an earlier call has started with the same `binDir`.
@@ -600,42 +600,42 @@ public final class ClusterClient implements AutoCloseable {
     ///   discards its commits. The upgraded data is kept beside each data directory
     public OperationResult rollBackUpgrade(boolean discardWrites) {
         return Results.repeatable(
-                checked(access -> new MajorUpgrade(access).rollBack(discardWrites)));
+                runChecked(access -> new MajorUpgrade(access).rollBack(discardWrites)));
     }
 
     /// Upgrades the held standby and deletes the old data. There is no rollback afterwards.
     public OperationResult finishUpgrade() {
-        return Results.repeatable(checked(access -> new MajorUpgrade(access).finish()));
+        return Results.repeatable(runChecked(access -> new MajorUpgrade(access).finish()));
     }
 
     /// Prepares and runs an operation within one timeout.
     private OperationResult perform(Function<Operations, Operation<?>> preparation) {
-        return checked(
-                access -> preparation.apply(new Operations(() -> access, false)).completed());
+        return runChecked(
+                access -> preparation.apply(new Operations(() -> access, false)).sendAndWait());
     }
 
     /// Like [#perform], for an operation that is prepared from a new snapshot.
     private OperationResult performOn(
             BiFunction<Operations, ClusterSnapshot, Operation<?>> preparation) {
-        return checked(access ->
+        return runChecked(access ->
                 preparation
                         .apply(
                                 new Operations(() -> access, false),
                                 new ClusterSnapshot(access.dcs().read()))
-                        .completed());
+                        .sendAndWait());
     }
 
     /// Runs an operation within the timeout, and converts an invalid request or an expired timeout
     /// into a refusal. That is safe because operations throw these exceptions only before their
     /// first change; after it, they return a result.
-    private OperationResult checked(Function<ClusterAccess, OperationResult> operation) {
+    private OperationResult runChecked(Function<ClusterAccess, OperationResult> operation) {
         ClusterAccess access = call();
-        CallLimit limit = access.dcs().limit();
+        CallTimeout limit = access.dcs().limit();
         try {
             access.dcs().requireCluster();
-            return limit.judge(operation.apply(access));
+            return limit.attributeToTimeout(operation.apply(access));
         } catch (InvalidRequest e) {
-            return limit.judge(Results.refused(e));
+            return limit.attributeToTimeout(Results.refused(e));
         } catch (ClientException.Unavailable e) {
             if (!limit.hasPassed()) {
                 throw e;

@@ -22,7 +22,7 @@ final class ClusterWatch implements Subscription {
     private final ClusterDcs dcs;
     private final PrimaryTracker.Listener listener;
     private final @Nullable ClusterListener outages;
-    private final Subscription hints;
+    private final Subscription notifications;
     private final Subscription polls;
     private volatile boolean closed;
 
@@ -41,7 +41,7 @@ final class ClusterWatch implements Subscription {
         this.outages = outages;
         this.dcs = dcs;
         this.listener = listener;
-        hints = dcs.watch(_ -> wake());
+        notifications = dcs.watch(_ -> wake());
         polls = dcs.connections().every(POLL_INTERVAL, this::wake);
         wake();
     }
@@ -63,9 +63,9 @@ final class ClusterWatch implements Subscription {
         current.setName("tamada-watch " + dcs.id());
         while (takeChange()) {
             try {
-                seen(dcs.read());
+                publishState(dcs.read());
             } catch (ClientException e) {
-                lost(e);
+                reportOutage(e);
             } catch (RuntimeException | Error e) {
                 if (!closed) {
                     LOG.log(
@@ -87,10 +87,10 @@ final class ClusterWatch implements Subscription {
         return active;
     }
 
-    private void seen(GroupView group) {
+    private void publishState(GroupView group) {
         if (failing && outages != null) {
             reported = null;
-            tell(outages::dcsBack);
+            callListener(outages::dcsBack);
         }
         failing = false;
         ClusterState state = ClusterState.of(group);
@@ -98,11 +98,11 @@ final class ClusterWatch implements Subscription {
         List<Object> now = List.of(withoutPositions(state), String.valueOf(systemId));
         if (!now.equals(reported)) {
             reported = now;
-            tell(() -> listener.accept(state, systemId));
+            callListener(() -> listener.accept(state, systemId));
         }
     }
 
-    private void lost(ClientException cause) {
+    private void reportOutage(ClientException cause) {
         if (closed) {
             return;
         }
@@ -111,16 +111,16 @@ final class ClusterWatch implements Subscription {
                 "Could not read cluster {0} from the DCS; retrying: {1}",
                 dcs.id(),
                 Errors.text(cause));
-        ClusterListener told = outages;
-        if (!failing && told != null) {
-            tell(() -> told.dcsLost(cause));
+        ClusterListener outageListener = outages;
+        if (!failing && outageListener != null) {
+            callListener(() -> outageListener.dcsLost(cause));
         }
         failing = true;
     }
 
     /// Calls a listener and logs its exceptions. A listener may use the client, and an exception
     /// from there must not be mistaken for a failed read of this watch.
-    private void tell(Runnable call) {
+    private void callListener(Runnable call) {
         if (closed) {
             return;
         }
@@ -155,7 +155,7 @@ final class ClusterWatch implements Subscription {
     @Override
     public void close() {
         closed = true;
-        hints.close();
+        notifications.close();
         polls.close();
         synchronized (this) {
             if (thread != null) {

@@ -1,6 +1,6 @@
 package io.tamada.client;
 
-import io.tamada.client.internal.CallLimit;
+import io.tamada.client.internal.CallTimeout;
 import io.tamada.client.internal.ClusterAccess;
 import io.tamada.client.internal.Refusal;
 import io.tamada.client.internal.Results;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <P> what there is to show before the operation is confirmed
 public final class Operation<P> {
-    private final CallLimit limit;
+    private final CallTimeout limit;
     private final P plan;
     private final Supplier<OperationResult> request;
     private UnaryOperator<OperationResult> wait = UnaryOperator.identity();
@@ -99,13 +99,13 @@ public final class Operation<P> {
     /// those that continue. A second call returns the same result.
     public OperationResult start() {
         begin();
-        return requested();
+        return sendRequest();
     }
 
     /// Makes the request unless that has been done, and waits until the operation has ended.
     public OperationResult run() {
         begin();
-        return completed();
+        return sendAndWait();
     }
 
     private void begin() {
@@ -120,25 +120,25 @@ public final class Operation<P> {
     }
 
     /// Like [#start()], but does not restart the timeout or check the plan again.
-    OperationResult requested() {
+    OperationResult sendRequest() {
         if (started == null) {
-            started = judged(request.get());
+            started = finalResult(request.get());
         }
         return started;
     }
 
     /// Like [#run()], but does not restart the timeout or check the plan again.
-    OperationResult completed() {
-        OperationResult sent = requested();
+    OperationResult sendAndWait() {
+        OperationResult sent = sendRequest();
         try {
-            return judged(wait.apply(sent));
+            return finalResult(wait.apply(sent));
         } catch (ClientException.Unavailable e) {
-            return judged(Results.unknown(Reason.DCS_UNAVAILABLE, sent.changed(), Errors.text(e)));
+            return finalResult(Results.unknown(Reason.DCS_UNAVAILABLE, sent.changed(), Errors.text(e)));
         }
     }
 
-    private OperationResult judged(OperationResult result) {
-        OperationResult own = limit.judge(result);
+    private OperationResult finalResult(OperationResult result) {
+        OperationResult own = limit.attributeToTimeout(result);
         return repeatable ? Results.repeatable(own) : own;
     }
 }

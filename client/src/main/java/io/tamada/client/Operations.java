@@ -62,13 +62,13 @@ public final class Operations {
     /// cluster, such as removing a DCS server, or that make the check in their own first read.
     private final Supplier<ClusterAccess> dcsCalls;
 
-    private final boolean shown;
+    private final boolean showsPlans;
 
     /// @param calls supplies the context of a call, with its timeout
     /// @param shown whether the plans are shown to a user; if not, the members are not asked for
     ///   the details that only a user would need
     Operations(Supplier<ClusterAccess> calls, boolean shown) {
-        this.shown = shown;
+        this.showsPlans = shown;
         dcsCalls = calls;
         this.calls =
                 () -> {
@@ -83,9 +83,9 @@ public final class Operations {
     public Operation<ClusterSnapshot> switchover(ClusterSnapshot seen, SwitchoverRequest request) {
         ClusterAccess access = calls.get();
         LeaderChange change = new LeaderChange(access, seen.fromDcs());
-        return change.hasLeader(request)
+        return change.isAlreadyFulfilled(request)
                 ? leadsAlready(change, seen)
-                : changeLeader(change, seen, change.toStore(request));
+                : changeLeader(change, seen, change.toFailoverRequest(request));
     }
 
     /// Prepares a failover to a member of this snapshot. [Operation#start()] does not wait if the
@@ -93,7 +93,7 @@ public final class Operations {
     public Operation<ClusterSnapshot> failover(ClusterSnapshot seen, String candidate) {
         ClusterAccess access = calls.get();
         LeaderChange change = new LeaderChange(access, seen.fromDcs());
-        return change.hasLeader(SwitchoverRequest.to(candidate))
+        return change.isAlreadyFulfilled(SwitchoverRequest.to(candidate))
                 ? leadsAlready(change, seen)
                 : changeLeader(
                         change, seen, new FailoverRequest.Failover(ClusterAccess.name(candidate)));
@@ -102,7 +102,7 @@ public final class Operations {
     private static Operation<ClusterSnapshot> leadsAlready(
             LeaderChange change, ClusterSnapshot seen) {
         change.requireSameLeader();
-        return Operation.already(change.access(), seen, change.leadsAlready());
+        return Operation.already(change.access(), seen, change.alreadyLeaderMessage());
     }
 
     private Operation<ClusterSnapshot> changeLeader(
@@ -111,13 +111,13 @@ public final class Operations {
         // Whether a switchover is possible depends on the leader's release.
         Predicate<MemberName> asked =
                 name ->
-                        shown
+                        showsPlans
                                 || (request instanceof FailoverRequest.Switchover s
                                         && s.leader().equals(name));
         Function<GroupView, Plan> plan =
                 view -> new LeaderChangePlan(access.survey(view, asked), request, false).plan();
         Plan first = plan.apply(change.view());
-        OperationResult relayed = LeaderChange.relayed(first);
+        OperationResult relayed = LeaderChange.patroniRefusal(first);
         return relayed != null
                 ? new Operation<>(access, seen, () -> relayed)
                 : new Operation<>(access, seen, () -> change.send(request))
@@ -223,7 +223,7 @@ public final class Operations {
                         access.plan(
                                 access.dcs().readAll(),
                                 all,
-                                _ -> shown,
+                                _ -> showsPlans,
                                 (facts, names) -> MemberPlans.restart(facts, names, scheduled));
         if (scheduled) {
             return new Operation<>(
@@ -267,12 +267,12 @@ public final class Operations {
         RollingRestart restart = new RollingRestart(access, options);
         List<RestartStep> steps = restart.plan();
         return new Operation<>(access, steps, () -> restart.run(steps))
-                .planned(exactly(steps), () -> exactly(restart.plan()));
+                .planned(planWithExactSteps(steps), () -> planWithExactSteps(restart.plan()));
     }
 
     /// Returns a plan that stays valid only while the steps are exactly the same. Even the loss of
     /// a step invalidates it, because the confirmed step would otherwise be taken needlessly.
-    private static Plan exactly(List<RestartStep> steps) {
+    private static Plan planWithExactSteps(List<RestartStep> steps) {
         return new Plan.Ready(List.of(), List.of(), List.of(steps.toString()));
     }
 
@@ -288,13 +288,13 @@ public final class Operations {
                         access.plan(
                                 access.dcs().readAll(),
                                 chosen,
-                                _ -> shown,
+                                _ -> showsPlans,
                                 MemberPlans::reinitialize);
         return new Operation<>(
                         access,
                         chosen,
                         () -> {
-                            OperationResult worst = Results.observed("");
+                            OperationResult worst = Results.unchanged("");
                             for (MemberStatus member : chosen) {
                                 OperationResult one =
                                         reinitialization.begin(
@@ -336,7 +336,7 @@ public final class Operations {
         MemberStatus leader = change.validate(view);
         Operation<ClusterSnapshot> operation =
                 change.hasTargetRole(leader)
-                        ? Operation.already(access, seen, ClusterRoleChange.IN_THAT_STATE)
+                        ? Operation.already(access, seen, ClusterRoleChange.ALREADY_IN_STATE)
                         : new Operation<>(access, seen, () -> change.request(leader));
         return operation
                 .then(sent -> sent.isSuccess() ? change.await(leader.name(), sent) : sent)
@@ -428,7 +428,7 @@ public final class Operations {
                                                         facts.settings(),
                                                         true)),
                                         SwitchoverRequest.toBest())
-                                .completed());
+                                .sendAndWait());
     }
 
     /// Removes the tags of a member that has been removed, unless the leader has done so.

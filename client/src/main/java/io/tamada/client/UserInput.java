@@ -40,6 +40,6 @@ public final class UserInput {
         if (objection != null) {
             throw new InvalidRequest(Reason.INVALID_CONFIG, objection);
         }
-        return ReplicationChoice.kept(present, file);
+        return ReplicationChoice.withCurrentMode(present, file);
     }
 }

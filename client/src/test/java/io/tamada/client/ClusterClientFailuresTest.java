@@ -98,7 +98,7 @@ class ClusterClientFailuresTest {
     }
 
     @Test
-    void aHostThatLoadsTheClientSlowlyGetsLongerForTheFirstRead() {
+    void the_first_read_gets_a_longer_timeout_if_the_client_loads_slowly() {
         try (ClusterClient client =
                 ClusterClient.fromConfig(Map.of("scope", "shop", "memory", Map.of("state", "slow")))
                         .providers(DcsProviders.of(new Memory()))
@@ -109,7 +109,7 @@ class ClusterClientFailuresTest {
     }
 
     @Test
-    void aWrongConfigurationIsNotAnOutage() {
+    void a_wrong_configuration_is_not_an_outage() {
         assertThatThrownBy(() -> open(Map.of("scope", "shop")))
                 .isInstanceOf(ClientException.InvalidConfiguration.class)
                 .hasMessageContaining("add the section of a backend");
@@ -132,7 +132,7 @@ class ClusterClientFailuresTest {
     }
 
     @Test
-    void aRejectedLoginIsNotAnOutage() {
+    void a_rejected_login_is_not_an_outage() {
         try (ClusterClient client = open("denied")) {
             assertThatThrownBy(client::state)
                     .isInstanceOf(ClientException.InvalidConfiguration.class)
@@ -141,7 +141,7 @@ class ClusterClientFailuresTest {
     }
 
     @Test
-    void anOutageHasACauseAndNamesNoOption() {
+    void an_outage_error_has_a_cause_and_names_no_command_line_option() {
         try (ClusterClient client = open("down")) {
             assertThatThrownBy(client::state)
                     .isInstanceOf(ClientException.Unavailable.class)
@@ -151,7 +151,7 @@ class ClusterClientFailuresTest {
     }
 
     @Test
-    void aDataSourceTellsAMissingPrimaryFromAWrongSetting() {
+    void a_data_source_distinguishes_a_missing_primary_from_a_wrong_setting() {
         try (ClusterClient client = open("up");
                 PrimaryDataSource right = new PrimaryDataSource(client, "shop", Map.of());
                 PrimaryDataSource wrong =
@@ -165,7 +165,7 @@ class ClusterClientFailuresTest {
     }
 
     @Test
-    void aClosedDataSourceOrClientSaysSo() {
+    void a_closed_data_source_or_client_says_so() {
         ClusterClient client = open("up");
         PrimaryDataSource first = new PrimaryDataSource(client, "shop", Map.of());
         PrimaryDataSource second = new PrimaryDataSource(client, "shop", Map.of());
@@ -181,7 +181,7 @@ class ClusterClientFailuresTest {
     }
 
     @Test
-    void aSwitchoverToNullIsNotOneToTheBestCandidate() throws ReflectiveOperationException {
+    void a_switchover_to_a_null_member_is_rejected() throws ReflectiveOperationException {
         Method to = SwitchoverRequest.class.getMethod("to", String.class);
 
         assertThatThrownBy(() -> to.invoke(null, new Object[1]))
@@ -189,7 +189,7 @@ class ClusterClientFailuresTest {
     }
 
     @Test
-    void aBackendThatCannotListClustersIsNamed() {
+    void a_backend_that_cannot_list_clusters_is_named() {
         ClientBuilder builder =
                 ClusterClient.fromConfig(Map.of("memory", Map.of("state", "up")))
                         .providers(DcsProviders.of(new Memory()));

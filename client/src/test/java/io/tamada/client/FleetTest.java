@@ -94,7 +94,7 @@ class FleetTest {
     }
 
     @Test
-    void eachClusterIsListedWithItsHealth() {
+    void each_cluster_is_listed_with_its_health() {
         List<ClusterSummary> clusters = fleet.clusters();
 
         assertThat(clusters).extracting(ClusterSummary::id).containsExactly(WORKER, SHOP);
@@ -104,7 +104,7 @@ class FleetTest {
     }
 
     @Test
-    void aDenialAndAnOutageAreDifferentErrors() {
+    void a_denial_and_an_outage_are_different_errors() {
         listing = new DcsConnection.Listing.Denied("permission denied");
         assertThatThrownBy(fleet::clusterIds)
                 .isInstanceOf(ClientException.InvalidConfiguration.class)
@@ -115,7 +115,7 @@ class FleetTest {
     }
 
     @Test
-    void theConnectionIsSharedUntilTheLastClientIsClosed() {
+    void the_connection_is_shared_until_the_last_client_is_closed() {
         try (ClusterClient worker = connected(WORKER)) {
             ClusterClient shop = connected(SHOP);
             assertThat(connections).hasSize(1);
@@ -129,7 +129,7 @@ class FleetTest {
     }
 
     @Test
-    void aNewPasswordAppliesToTheClientsThatAreOpenedAfterwards() {
+    void a_new_password_applies_to_the_clients_that_are_opened_afterwards() {
         try (ClusterClient _ = connected(SHOP)) {
             fleet.set("memory.password", "new".toCharArray());
             try (ClusterClient _ = connected(WORKER)) {
@@ -139,7 +139,7 @@ class FleetTest {
     }
 
     @Test
-    void aRenewedCertificateFileIsReadByTheClientsThatAreOpenedAfterwards(@TempDir Path directory)
+    void a_renewed_certificate_file_is_read_by_the_clients_that_are_opened_afterwards(@TempDir Path directory)
             throws IOException {
         Path authority = Files.writeString(directory.resolve("ca.pem"), "old");
         fleet.set("ctl.cacert", authority);
@@ -155,7 +155,7 @@ class FleetTest {
     }
 
     @Test
-    void aListenerThatBlocksDoesNotDelayAnotherCluster() throws Exception {
+    void a_listener_that_blocks_does_not_delay_another_cluster() throws Exception {
         Semaphore release = new Semaphore(0);
         CompletableFuture<String> blocked = new CompletableFuture<>();
         CompletableFuture<String> other = new CompletableFuture<>();

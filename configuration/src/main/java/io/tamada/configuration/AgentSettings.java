@@ -3,7 +3,7 @@ package io.tamada.configuration;
 import static io.tamada.configuration.Setting.local;
 
 import io.tamada.configuration.Setting.Effect;
-import io.tamada.configuration.Setting.Need;
+import io.tamada.configuration.Setting.Requirement;
 import io.tamada.configuration.ValueType.Amount.Unit;
 import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.ha.settings.TagKeys;
@@ -55,7 +55,7 @@ final class AgentSettings {
         all.addAll(journal());
         all.addAll(pgBouncer());
         all.addAll(restApi());
-        all.addAll(peers());
+        all.addAll(ctl());
         all.addAll(tags());
         all.addAll(others());
         return List.copyOf(all);
@@ -64,14 +64,14 @@ final class AgentSettings {
     private static List<Setting> global() {
         return List.of(
                 local("scope", TEXT, "Cluster name. Must be the same on all members.")
-                        .with(Need.REQUIRED)
+                        .with(Requirement.REQUIRED)
                         .with(Effect.RESTART)
                         .env("SCOPE"),
                 local(
                                 "name",
                                 TEXT,
                                 "Member name, unique in the cluster, without white space around it. A member can be a synchronous standby only if its name has at most 63 ASCII characters and no comma.")
-                        .with(Need.REQUIRED)
+                        .with(Requirement.REQUIRED)
                         .with(Effect.RESTART)
                         .env("NAME"),
                 local(AgentKeys.NAMESPACE, OPTIONAL_TEXT).with(Effect.RESTART).env("NAMESPACE"),
@@ -84,14 +84,14 @@ final class AgentSettings {
                                 "thread_pool_size",
                                 number(0, 100_000),
                                 "Accepted for Patroni compatibility and ignored: threads are started as needed.")
-                        .or("5")
+                        .withDefault("5")
                         .with(Effect.RESTART)
                         .env("THREAD_POOL_SIZE"),
                 local(
                                 "thread_stack_size",
                                 bytes(0),
                                 "Accepted for Patroni compatibility and ignored: the JVM sets the stack size.")
-                        .or("524288")
+                        .withDefault("524288")
                         .with(Effect.RESTART)
                         .env("THREAD_STACK_SIZE"));
     }
@@ -182,13 +182,13 @@ final class AgentSettings {
                                 "restapi.listen",
                                 new ValueType.Address(true),
                                 "Address and port on which the REST API listens.")
-                        .with(Need.REQUIRED)
+                        .with(Requirement.REQUIRED)
                         .env("RESTAPI_LISTEN"),
                 local(
                                 "restapi.connect_address",
                                 new ValueType.Address(false),
                                 "Address at which other members and clients reach the REST API. Default: `listen`. The default port is 80, or 443 with `certfile`.")
-                        .with(Need.EXPECTED)
+                        .with(Requirement.EXPECTED)
                         .env("RESTAPI_CONNECT_ADDRESS"),
                 local(
                                 "restapi.authentication.username",
@@ -266,12 +266,12 @@ final class AgentSettings {
                                 "restapi.thread_pool_size",
                                 number(0, 100_000),
                                 "Accepted for Patroni compatibility and ignored: threads are started as needed.")
-                        .or("5")
+                        .withDefault("5")
                         .with(Effect.RESTART)
                         .env("RESTAPI_THREAD_POOL_SIZE"));
     }
 
-    private static List<Setting> peers() {
+    private static List<Setting> ctl() {
         return List.of(
                 local(AgentKeys.CTL_INSECURE).env("CTL_INSECURE"),
                 local(

@@ -1,7 +1,7 @@
 package io.tamada.configuration;
 
 import io.tamada.configuration.Setting.Effect;
-import io.tamada.configuration.Setting.Need;
+import io.tamada.configuration.Setting.Requirement;
 import io.tamada.configuration.ValueType.Amount.Unit;
 import io.tamada.ha.dcs.StoreSetting;
 import java.util.List;
@@ -29,10 +29,10 @@ final class BackendSettings {
         Setting setting =
                 Setting.local(section + "." + described.name(), type(described), described.doc())
                         .with(described.reloadable() ? Effect.RELOAD : Effect.RESTART)
-                        .with(described.required() ? Need.REQUIRED : Need.OPTIONAL)
+                        .with(described.required() ? Requirement.REQUIRED : Requirement.OPTIONAL)
                         .env(section.toUpperCase(Locale.ROOT) + "_" + described.variable());
         Setting masked = described.secret() ? setting.asSecret() : setting;
-        return described.standard() == null ? masked : masked.or(described.standard());
+        return described.standard() == null ? masked : masked.withDefault(described.standard());
     }
 
     private static ValueType type(StoreSetting described) {

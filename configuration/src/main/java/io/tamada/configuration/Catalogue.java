@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Catalogue {
 
     /// The path of the initial dynamic configuration in the local file.
-    public static final List<String> FIRST_DYNAMIC = List.of("bootstrap", "dcs");
+    public static final List<String> BOOTSTRAP_DCS = List.of("bootstrap", "dcs");
 
     private final List<Setting> settings;
     private final List<Setting> secretsWithFiles;
@@ -76,9 +76,9 @@ public final class Catalogue {
                 place(dynamicRoot, setting);
             }
         }
-        Branch bootstrap = localRoot.children.get(FIRST_DYNAMIC.getFirst());
+        Branch bootstrap = localRoot.children.get(BOOTSTRAP_DCS.getFirst());
         if (bootstrap != null) {
-            bootstrap.children.put(FIRST_DYNAMIC.getLast(), dynamicRoot);
+            bootstrap.children.put(BOOTSTRAP_DCS.getLast(), dynamicRoot);
         }
     }
 
@@ -101,7 +101,7 @@ public final class Catalogue {
     }
 
     /// Returns the section names of the available DCS providers.
-    Set<String> stores() {
+    Set<String> dcsSections() {
         return sections;
     }
 
@@ -136,7 +136,7 @@ public final class Catalogue {
 
     /// Returns the DCS section to use: the first configured one in alphabetical order, or null if
     /// there is none.
-    @Nullable String storeOf(ConfigDocument local) {
+    @Nullable String dcsSectionOf(ConfigDocument local) {
         return sections.stream()
                 .sorted()
                 .filter(section -> {
@@ -150,7 +150,7 @@ public final class Catalogue {
 
     /// Returns whether a path of the local file is inside the initial dynamic configuration.
     static boolean isDynamic(List<String> path) {
-        return path.size() >= 2 && path.subList(0, 2).equals(FIRST_DYNAMIC);
+        return path.size() >= 2 && path.subList(0, 2).equals(BOOTSTRAP_DCS);
     }
 
     /// Returns a path of the local file relative to its layer, that is, without `bootstrap.dcs`.
@@ -159,7 +159,7 @@ public final class Catalogue {
     }
 
     /// Returns the error message for a value that the setting does not accept.
-    String refusal(Setting setting, List<String> path, Object value) {
+    String invalidValueMessage(Setting setting, List<String> path, Object value) {
         boolean shown = !isSecret(path) && !(value instanceof Map) && !(value instanceof List);
         return (shown ? "'" + shortened(value) + "'" : "the value")
                 + " is invalid; expected "

@@ -81,7 +81,7 @@ public final class ConfigurationReader {
         if (absentFile != null && Files.notExists(absentFile)) {
             Findings findings = new Findings();
             findings.invalid(
-                    Place.of(absentFile.toString()),
+                    SourceLocation.of(absentFile.toString()),
                     "",
                     "no such file or directory; using only the environment");
             LocalConfiguration alone = read(sources.withoutFile(), findings);
@@ -93,7 +93,7 @@ public final class ConfigurationReader {
     }
 
     private LocalConfiguration read(LocalSources from, Findings findings) {
-        PlacedDocument given = SecretFiles.read(catalogue, from.read(findings), findings);
+        LocatedDocument given = SecretFiles.read(catalogue, from.read(findings), findings);
         return new LocalConfiguration(given, catalogue, providers, findings);
     }
 
@@ -101,8 +101,8 @@ public final class ConfigurationReader {
     /// place of their contents.
     public ConfigDocument withoutSecretsFromFiles(LocalConfiguration configuration) {
         boolean absent = absentFile != null && Files.notExists(absentFile);
-        PlacedDocument written = (absent ? sources.withoutFile() : sources).read(new Findings());
-        return SecretFiles.named(catalogue, written, configuration.document());
+        LocatedDocument written = (absent ? sources.withoutFile() : sources).read(new Findings());
+        return SecretFiles.withFileNames(catalogue, written, configuration.document());
     }
 
     /// Returns the settings without validation, for tools that use only some of them. Values are
@@ -112,7 +112,7 @@ public final class ConfigurationReader {
     public GivenSettings given() {
         Findings findings = new Findings();
         Findings files = new Findings();
-        PlacedDocument given = SecretFiles.read(catalogue, sources.strict().given(findings), files);
+        LocatedDocument given = SecretFiles.read(catalogue, sources.strict().given(findings), files);
         files.all().stream()
                 .filter(each -> !AGENT_ONLY.matcher(each.path()).matches())
                 .forEach(findings::add);
@@ -125,15 +125,15 @@ public final class ConfigurationReader {
         return interpreted(sources.strict().given(findings), findings);
     }
 
-    private GivenSettings interpreted(PlacedDocument written, Findings findings) {
-        PlacedDocument given = Interpreter.local(catalogue, written, new Findings());
+    private GivenSettings interpreted(LocatedDocument written, Findings findings) {
+        LocatedDocument given = Interpreter.local(catalogue, written, new Findings());
         return new GivenSettings(given.document(), findings.of(Diagnostic.Severity.REFUSED));
     }
 
     /// Returns only the settings from the environment, with any errors in them.
     public GivenSettings environment() {
         Findings findings = new Findings();
-        PlacedDocument given =
+        LocatedDocument given =
                 SecretFiles.read(catalogue, sources.strict().environment(findings), findings);
         return new GivenSettings(given.document(), findings.of(Diagnostic.Severity.REFUSED));
     }

@@ -178,7 +178,7 @@ public final class ConfigurationReference {
                 List.of(
                         "`" + setting.name() + "`",
                         setting.type().allowed(),
-                        setting.standard() == null ? "" : "`" + setting.standard() + "`",
+                        setting.defaultText() == null ? "" : "`" + setting.defaultText() + "`",
                         source(setting.layer()),
                         takesEffect(setting),
                         setting.variable() == null ? "" : "`PATRONI_" + setting.variable() + "`",

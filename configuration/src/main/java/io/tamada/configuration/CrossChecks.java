@@ -1,7 +1,7 @@
 package io.tamada.configuration;
 
 import io.tamada.configuration.Diagnostic.Severity;
-import io.tamada.configuration.Setting.Need;
+import io.tamada.configuration.Setting.Requirement;
 import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ClusterSettings;
 import io.tamada.ha.model.ConfigDocument;
@@ -22,76 +22,76 @@ final class CrossChecks {
     /// The password in the sample files up to release 0.3.0. Running members may still use it.
     static final String SAMPLE_PASSWORD = "change-me";
 
-    static final String UNFILLED = "#FIXME";
+    static final String PLACEHOLDER = "#FIXME";
 
     private static final Set<String> UNREACHABLE =
             Set.of("127.0.0.1", "0.0.0.0", "*", "::1", "localhost", "::");
 
-    private static final Pattern SYNCHRONOUS = Pattern.compile("[ -~&&[^,]]{1,63}");
+    private static final Pattern VALID_STANDBY_NAME = Pattern.compile("[ -~&&[^,]]{1,63}");
 
     private final Catalogue catalogue;
-    private final PlacedDocument local;
+    private final LocatedDocument local;
     private final Findings findings;
 
-    CrossChecks(Catalogue catalogue, PlacedDocument local, Findings findings) {
+    CrossChecks(Catalogue catalogue, LocatedDocument local, Findings findings) {
         this.catalogue = catalogue;
         this.local = local;
         this.findings = findings;
     }
 
     void check() {
-        unfilled(local.document().root(), List.of());
-        memberName();
-        standbyName();
-        reachable("restapi", "connect_address");
-        reachable("postgresql", "connect_address");
-        pair("tags", "nofailover", "failover_priority");
-        pair("tags", "nosync", "sync_priority");
-        pairOfBoth("restapi", "authentication", "username", "password");
-        logins();
-        clientCertificates();
-        standbyCluster();
-        citus();
-        firstDynamic();
-        bootstrapMethod();
+        checkPlaceholders(local.document().root(), List.of());
+        checkMemberName();
+        checkStandbyName();
+        checkReachable("restapi", "connect_address");
+        checkReachable("postgresql", "connect_address");
+        checkTagConflict("tags", "nofailover", "failover_priority");
+        checkTagConflict("tags", "nosync", "sync_priority");
+        requireBoth("restapi", "authentication", "username", "password");
+        checkCredentials();
+        checkClientCertificates();
+        checkStandbyCluster();
+        checkCitus();
+        checkBootstrapDcs();
+        checkBootstrapMethod();
     }
 
     /// Reports placeholders left in a generated template.
-    private void unfilled(@Nullable Object value, List<String> path) {
+    private void checkPlaceholders(@Nullable Object value, List<String> path) {
         if (value instanceof Map<?, ?> map) {
             map.forEach((key, inner) -> {
                 List<String> here = new ArrayList<>(path);
                 here.add(String.valueOf(key));
-                unfilled(inner, here);
+                checkPlaceholders(inner, here);
             });
         } else if (value instanceof List<?> list) {
-            list.forEach(item -> unfilled(item, path));
+            list.forEach(item -> checkPlaceholders(item, path));
         } else if (SAMPLE_PASSWORD.equals(value) && catalogue.isSecret(path)) {
             findings.notice(
-                    local.placeOf(path),
+                    local.locationOf(path),
                     String.join(".", path),
                     "is the publicly known password of the sample files; change it");
-        } else if (value instanceof String text && text.startsWith(UNFILLED)) {
+        } else if (value instanceof String text && text.startsWith(PLACEHOLDER)) {
             // A placeholder password is publicly known, and the cluster name and data directory
             // must be set.
             boolean unsafe =
                     catalogue.isSecret(path)
                             || catalogue
                                     .local(path)
-                                    .filter(s -> s.need() == Need.REQUIRED)
+                                    .filter(s -> s.need() == Requirement.REQUIRED)
                                     .isPresent();
             findings.add(
                     new Diagnostic(
                             unsafe ? Severity.REFUSED : Severity.INVALID,
-                            local.placeOf(path),
+                            local.locationOf(path),
                             String.join(".", path),
-                            "replace the placeholder " + UNFILLED));
+                            "replace the placeholder " + PLACEHOLDER));
         }
     }
 
     /// Refuses the reserved name, and a name with surrounding white space, which is stripped when
     /// the name is read from a DCS key.
-    private void memberName() {
+    private void checkMemberName() {
         String name = text("name");
         if (name != null && !name.equals(name.strip())) {
             findings.refuse(
@@ -110,9 +110,9 @@ final class CrossChecks {
     /// Warns about a name that a synchronous standby cannot have. PostgreSQL truncates a standby's
     /// name and replaces its non-ASCII characters, and the DCS stores the names of synchronous
     /// standbys as a comma-separated list.
-    private void standbyName() {
+    private void checkStandbyName() {
         String name = text("name");
-        if (name != null && !SYNCHRONOUS.matcher(name).matches()) {
+        if (name != null && !VALID_STANDBY_NAME.matcher(name).matches()) {
             findings.notice(
                     place("name"),
                     "name",
@@ -120,7 +120,7 @@ final class CrossChecks {
         }
     }
 
-    private void reachable(String... path) {
+    private void checkReachable(String... path) {
         String address = text(path);
         if (address == null) {
             return;
@@ -139,7 +139,7 @@ final class CrossChecks {
                 });
     }
 
-    private void pair(String section, String flag, String priority) {
+    private void checkTagConflict(String section, String flag, String priority) {
         Object on = local.document().at(section, flag);
         Object rank = local.document().at(section, priority);
         if (on != null && rank != null) {
@@ -154,7 +154,7 @@ final class CrossChecks {
         }
     }
 
-    private void pairOfBoth(String section, String inner, String first, String second) {
+    private void requireBoth(String section, String inner, String first, String second) {
         if (local.document().at(section, inner) instanceof Map<?, ?> map && !map.isEmpty()) {
             for (String key : List.of(first, second)) {
                 if (map.get(key) == null) {
@@ -177,7 +177,7 @@ final class CrossChecks {
     /// read it from a password file, which cannot contain one. The agent's own connections do not
     /// use that file, so a running cluster may have such a password, and the finding must not
     /// prevent a start.
-    private void logins() {
+    private void checkCredentials() {
         for (String user : PostgresSettingsList.USERS) {
             for (String key : List.of("username", "password")) {
                 String[] path = {"postgresql", "authentication", user, key};
@@ -193,7 +193,7 @@ final class CrossChecks {
         }
     }
 
-    private void clientCertificates() {
+    private void checkClientCertificates() {
         String mode = text("restapi", "verify_client");
         if (mode == null || mode.equalsIgnoreCase("none")) {
             return;
@@ -219,7 +219,7 @@ final class CrossChecks {
 
     /// Checks that `standby_cluster` names a replication source. Without one, the cluster would
     /// silently bootstrap as an independent cluster.
-    private void standbyCluster() {
+    private void checkStandbyCluster() {
         ConfigDocument standby = local.document().section("bootstrap", "dcs", "standby_cluster");
         boolean active =
                 Stream.of("host", "port", "restore_command")
@@ -235,7 +235,7 @@ final class CrossChecks {
 
     /// Refuses an invalid `citus` section. Without its group, a member would use other DCS keys
     /// than its peers, and could be elected as a second primary.
-    private void citus() {
+    private void checkCitus() {
         ConfigDocument citus = local.document().section("citus");
         boolean reported =
                 findings.of(Severity.REFUSED).stream().anyMatch(f -> f.path().startsWith("citus."));
@@ -250,7 +250,7 @@ final class CrossChecks {
     }
 
     /// Reports the values that the dynamic configuration parser would not use as written.
-    private void firstDynamic() {
+    private void checkBootstrapDcs() {
         String tooLarge =
                 ConfigLimit.objection(
                         ConfigDocument.EMPTY, local.document().section("bootstrap", "dcs"));
@@ -262,7 +262,7 @@ final class CrossChecks {
                 ClusterSettings.problemsBySetting(local.document().section("bootstrap", "dcs"));
         for (Map.Entry<String, List<String>> setting : problems.entrySet()) {
             String key = setting.getKey();
-            Place place = local.placeOf(List.of("bootstrap", "dcs", key));
+            SourceLocation place = local.locationOf(List.of("bootstrap", "dcs", key));
             boolean known =
                     findings.all().stream().anyMatch(f -> f.path().equals("bootstrap.dcs." + key));
             if (!known) {
@@ -271,7 +271,7 @@ final class CrossChecks {
         }
     }
 
-    private void bootstrapMethod() {
+    private void checkBootstrapMethod() {
         String method = text("bootstrap", "method");
         if (method != null
                 && !method.equals("initdb")
@@ -290,7 +290,7 @@ final class CrossChecks {
                 : value.toString();
     }
 
-    private Place place(String... path) {
-        return local.placeOf(List.of(path));
+    private SourceLocation place(String... path) {
+        return local.locationOf(List.of(path));
     }
 }

@@ -6,7 +6,7 @@ package io.tamada.configuration;
 /// @param place the source location
 /// @param path the setting name; empty if the finding is not about one setting
 /// @param text the problem and how to fix it, without the location; never contains a secret
-public record Diagnostic(Severity severity, Place place, String path, String text) {
+public record Diagnostic(Severity severity, SourceLocation place, String path, String text) {
 
     /// The severity of a finding.
     public enum Severity {

@@ -18,7 +18,7 @@ import java.util.Set;
 public record DynamicReview(List<String> problems, List<String> notes) {
 
     private static final Catalogue CATALOGUE = new Catalogue(Map.of());
-    private static final String PREFIX = String.join(".", Catalogue.FIRST_DYNAMIC) + ".";
+    private static final String PREFIX = String.join(".", Catalogue.BOOTSTRAP_DCS) + ".";
     private static final List<String> METHOD_KEYS =
             List.of("command", "no_params", "no_leader", "keep_data");
 
@@ -88,7 +88,7 @@ public record DynamicReview(List<String> problems, List<String> notes) {
         Findings keys = new Findings();
         new Validator(
                         CATALOGUE,
-                        new PlacedDocument(Place.of("the dynamic configuration"), placed, Map.of()),
+                        new LocatedDocument(SourceLocation.of("the dynamic configuration"), placed, Map.of()),
                         keys)
                 .checkDynamic();
         return keys.all();
@@ -96,10 +96,10 @@ public record DynamicReview(List<String> problems, List<String> notes) {
 
     /// Checks the types of the values for which `ClusterSettings` reports no problem.
     private static void checkOtherValues(ConfigDocument document, Interpreter.Report report) {
-        Set<String> said = ClusterSettings.problemsBySetting(document).keySet();
-        Interpreter.Report unsaid =
+        Set<String> reportedKeys = ClusterSettings.problemsBySetting(document).keySet();
+        Interpreter.Report reportOthers =
                 (severity, path, text) -> {
-                    if (!said.contains(String.join(".", path))
+                    if (!reportedKeys.contains(String.join(".", path))
                             && !Values.isUnset(document.at(path.toArray(String[]::new)))) {
                         report.add(severity, path, text);
                     }
@@ -108,7 +108,7 @@ public record DynamicReview(List<String> problems, List<String> notes) {
                 .forEach((key, value) -> {
                     // The parser reads a legacy timeout unless the current name overrides it.
                     if (!key.equals("postgresql") && !key.startsWith("master_")) {
-                        Interpreter.checkDynamic(CATALOGUE, key, value, unsaid);
+                        Interpreter.checkDynamic(CATALOGUE, key, value, reportOthers);
                     }
                 });
     }

@@ -1,6 +1,6 @@
 package io.tamada.configuration;
 
-import io.tamada.configuration.PlacedDocument.Spot;
+import io.tamada.configuration.LocatedDocument.EntryLocation;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Values;
@@ -87,8 +87,8 @@ public final class Environment {
     }
 
     /// Returns the section names of the available DCS providers.
-    Set<String> stores() {
-        return catalogue.stores();
+    Set<String> dcsSections() {
+        return catalogue.dcsSections();
     }
 
     /// Returns the name and value of the variable that holds a complete configuration.
@@ -103,9 +103,9 @@ public final class Environment {
     /// Returns the settings from individual variables.
     ///
     /// @param under the configuration that they override
-    PlacedDocument settings(ConfigDocument under, Findings findings) {
+    LocatedDocument settings(ConfigDocument under, Findings findings) {
         Map<String, @Nullable Object> root = new LinkedHashMap<>();
-        Map<List<String>, Spot> spots = new HashMap<>();
+        Map<List<String>, EntryLocation> spots = new HashMap<>();
         for (String prefix : PREFIXES) {
             variables.forEach((variable, text) -> {
                 Setting setting =
@@ -114,31 +114,31 @@ public final class Environment {
                                 : null;
                 if (setting != null) {
                     if (Input.isGarbled(text)) {
-                        garbled(variable, setting, findings);
+                        reportInvalidEncoding(variable, setting, findings);
                         return;
                     }
-                    Object value = usable(variable, setting, text, findings);
+                    Object value = convertOrIgnore(variable, setting, text, findings);
                     if (value != null) {
                         put(root, setting.path(), value);
-                        Place place = Place.variable(variable);
-                        spots.put(setting.path(), new Spot(place, place));
+                        SourceLocation place = SourceLocation.variable(variable);
+                        spots.put(setting.path(), new EntryLocation(place, place));
                     }
                 }
             });
         }
         warnAboutUnknown(findings);
         warnAboutConflicts(findings);
-        dropCredentialsAlone(root, under);
-        return new PlacedDocument(Place.of("the environment"), ConfigDocument.of(root), spots);
+        removeCredentialOnlySections(root, under);
+        return new LocatedDocument(SourceLocation.of("the environment"), ConfigDocument.of(root), spots);
     }
 
     /// Reports a variable that is not valid in the locale's encoding. This is an error, because a
     /// wrong scope, path or login could do harm. A variable of the `log` section is only ignored.
-    private static void garbled(String variable, Setting setting, Findings findings) {
+    private static void reportInvalidEncoding(String variable, Setting setting, Findings findings) {
         if (setting.name().startsWith("log.")) {
-            findings.invalid(Place.variable(variable), "", Input.GARBLED + IGNORED);
+            findings.invalid(SourceLocation.variable(variable), "", Input.GARBLED + IGNORED);
         } else {
-            findings.refuse(Place.variable(variable), "", Input.GARBLED);
+            findings.refuse(SourceLocation.variable(variable), "", Input.GARBLED);
         }
     }
 
@@ -163,7 +163,7 @@ public final class Environment {
                     String tamada = variables.getOrDefault(PREFIXES.getLast() + name, "");
                     if (!patroni.isEmpty() && !tamada.isEmpty() && !patroni.equals(tamada)) {
                         findings.notice(
-                                Place.variable(PREFIXES.getFirst() + name),
+                                SourceLocation.variable(PREFIXES.getFirst() + name),
                                 "",
                                 "ignored because "
                                         + PREFIXES.getLast()
@@ -192,13 +192,13 @@ public final class Environment {
                     NearestName.of(name, known.keySet())
                             .map(nearest -> "; did you mean " + prefix + nearest + "?")
                             .orElse("");
-            findings.notice(Place.variable(prefix + name), "", "unknown variable, ignored" + hint);
+            findings.notice(SourceLocation.variable(prefix + name), "", "unknown variable, ignored" + hint);
         }
     }
 
     /// Converts a variable; returns null if it is invalid. Patroni ignores such a variable, so that
     /// the file's value stays in effect.
-    private @Nullable Object usable(
+    private @Nullable Object convertOrIgnore(
             String variable, Setting setting, String text, Findings findings) {
         if (strict || NEVER_IGNORED.contains(setting.name())) {
             return value(variable, setting.type(), text, findings);
@@ -217,9 +217,9 @@ public final class Environment {
                         || setting.type() instanceof ValueType.Amount;
         if (converted && value instanceof String && !setting.type().accepts(value)) {
             findings.invalid(
-                    Place.variable(variable),
+                    SourceLocation.variable(variable),
                     setting.name(),
-                    catalogue.refusal(setting, setting.path(), value) + IGNORED);
+                    catalogue.invalidValueMessage(setting, setting.path(), value) + IGNORED);
             return null;
         }
         return value;
@@ -263,7 +263,7 @@ public final class Environment {
         Object value = YamlReader.value("environment variable " + variable, yaml, findings);
         if (value != null && !(value instanceof Map<?, ?>)) {
             findings.refuse(
-                    Place.variable(variable),
+                    SourceLocation.variable(variable),
                     "",
                     "expected a mapping, for example: key1: value1, key2: value2");
             return null;
@@ -273,9 +273,9 @@ public final class Environment {
 
     /// Removes a DCS section that has only a user name and password, unless the file has that
     /// section too. Credentials alone do not select a DCS.
-    private void dropCredentialsAlone(Map<String, @Nullable Object> root, ConfigDocument under) {
+    private void removeCredentialOnlySections(Map<String, @Nullable Object> root, ConfigDocument under) {
         for (String section : List.copyOf(new ArrayList<>(root.keySet()))) {
-            if (catalogue.stores().contains(section)
+            if (catalogue.dcsSections().contains(section)
                     && under.at(section) == null
                     && root.get(section) instanceof Map<?, ?> map
                     && Set.of("username", "password", "password_file").containsAll(map.keySet())) {

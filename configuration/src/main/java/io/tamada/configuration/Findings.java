@@ -17,15 +17,15 @@ public final class Findings {
     /// The severities of the findings that were kept beyond the limit.
     private final Set<Severity> severities = EnumSet.noneOf(Severity.class);
 
-    void refuse(Place place, String path, String text) {
+    void refuse(SourceLocation place, String path, String text) {
         add(new Diagnostic(Severity.REFUSED, place, path, text));
     }
 
-    void invalid(Place place, String path, String text) {
+    void invalid(SourceLocation place, String path, String text) {
         add(new Diagnostic(Severity.INVALID, place, path, text));
     }
 
-    void notice(Place place, String path, String text) {
+    void notice(SourceLocation place, String path, String text) {
         add(new Diagnostic(Severity.NOTICE, place, path, text));
     }
 
@@ -50,12 +50,12 @@ public final class Findings {
     }
 
     /// Returns true if the agent must not start.
-    public boolean refused() {
+    public boolean isRefused() {
         return all.stream().anyMatch(f -> f.severity() == Severity.REFUSED);
     }
 
     /// Returns true if validation passes.
-    public boolean valid() {
+    public boolean isValid() {
         return all.stream().allMatch(f -> f.severity() == Severity.NOTICE);
     }
 

@@ -2,7 +2,7 @@ package io.tamada.configuration;
 
 import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.configuration.Setting.Layer;
-import io.tamada.configuration.Setting.Need;
+import io.tamada.configuration.Setting.Requirement;
 import io.tamada.configuration.keys.AgentKeys;
 import io.tamada.ha.model.internal.Values;
 import java.util.List;
@@ -108,7 +108,7 @@ record InterpretedValue(@Nullable Object value, @Nullable Severity severity, Str
         if (isRestCredential(setting) && value instanceof String) {
             return invalid(value, "it is used as written");
         }
-        if (isEmpty(value) && setting.need() != Need.REQUIRED && !isCredential(setting)) {
+        if (isEmpty(value) && setting.need() != Requirement.REQUIRED && !isCredential(setting)) {
             // A tag that is present overrides the corresponding priority, even if it is empty.
             boolean tag =
                     setting.name().startsWith("tags.") && setting.type() instanceof ValueType.Flag;
@@ -149,7 +149,7 @@ record InterpretedValue(@Nullable Object value, @Nullable Severity severity, Str
     }
 
     private static @Nullable Object text(Setting setting, Object value) {
-        if (value.equals(false) && !setting.secret() && setting.need() == Need.OPTIONAL) {
+        if (value.equals(false) && !setting.secret() && setting.need() == Requirement.OPTIONAL) {
             return isRestCredential(setting) ? PythonText.of(value) : null;
         }
         return value instanceof Boolean || value instanceof Double ? PythonText.of(value) : value;

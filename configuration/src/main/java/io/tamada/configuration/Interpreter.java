@@ -41,21 +41,21 @@ final class Interpreter {
 
     /// Returns the effective local configuration. `bootstrap.dcs` is checked but left as written.
     /// Errors in it, or in the section of an unused DCS, do not prevent the agent from starting.
-    static PlacedDocument local(Catalogue catalogue, PlacedDocument given, Findings findings) {
+    static LocatedDocument local(Catalogue catalogue, LocatedDocument given, Findings findings) {
         Report report =
                 (severity, path, text) ->
                         findings.add(
                                 new Diagnostic(
                                         severity,
-                                        given.placeOf(path),
+                                        given.locationOf(path),
                                         String.join(".", path),
                                         text));
         Map<String, @Nullable Object> root = new LinkedHashMap<>();
-        String store = catalogue.storeOf(given.document());
+        String store = catalogue.dcsSectionOf(given.document());
         given.document()
                 .root()
                 .forEach((key, value) -> {
-                    boolean unused = catalogue.stores().contains(key) && !key.equals(store);
+                    boolean unused = catalogue.dcsSections().contains(key) && !key.equals(store);
                     Branch branch = catalogue.localRoot().children.get(key);
                     root.put(
                             key,
@@ -64,7 +64,7 @@ final class Interpreter {
                                     : new Interpreter(catalogue, report, unused)
                                             .value(branch, value, List.of(key)));
                 });
-        return new PlacedDocument(given.source(), ConfigDocument.of(root), given.spots());
+        return new LocatedDocument(given.source(), ConfigDocument.of(root), given.locations());
     }
 
     /// Returns the dynamic configuration with the effective values of its `postgresql` section. Any
@@ -105,7 +105,7 @@ final class Interpreter {
     }
 
     private @Nullable Object value(Branch branch, @Nullable Object given, List<String> path) {
-        if (path.equals(Catalogue.FIRST_DYNAMIC) && !lenient) {
+        if (path.equals(Catalogue.BOOTSTRAP_DCS) && !lenient) {
             Object _ = new Interpreter(catalogue, report, true).value(branch, given, path);
             return given;
         }
@@ -147,7 +147,7 @@ final class Interpreter {
             report.add(severity, path, interpreted.remark());
         } else if (severity != null) {
             String problem =
-                    given == null ? "has no value" : catalogue.refusal(setting, path, given);
+                    given == null ? "has no value" : catalogue.invalidValueMessage(setting, path, given);
             report.add(
                     severity,
                     path,

@@ -1,6 +1,6 @@
 package io.tamada.configuration;
 
-import io.tamada.configuration.PlacedDocument.Spot;
+import io.tamada.configuration.LocatedDocument.EntryLocation;
 import io.tamada.ha.model.ConfigDocument;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,8 +37,8 @@ final class LegacyLayout {
     /// Returns the settings in the current layout, keeping their source locations.
     ///
     /// @param stores the section names of the available DCS providers
-    static PlacedDocument modern(PlacedDocument given, Set<String> stores) {
-        PlacedDocument result = given;
+    static LocatedDocument toCurrentLayout(LocatedDocument given, Set<String> stores) {
+        LocatedDocument result = given;
         for (String outer : stores) {
             for (String inner : stores) {
                 result = unnested(result, outer, inner);
@@ -56,45 +56,45 @@ final class LegacyLayout {
                 && at(result, SUPERUSER.to()) == null) {
             // pg_rewind needed a superuser when this layout was in use.
             ConfigDocument both = result.document().patched(tree(SUPERUSER.to(), user));
-            result = new PlacedDocument(result.source(), both, result.spots());
+            result = new LocatedDocument(result.source(), both, result.locations());
         }
         return rewinds && at(result, USE_REWIND) == null
-                ? new PlacedDocument(
+                ? new LocatedDocument(
                         result.source(),
                         result.document().patched(tree(USE_REWIND, true)),
-                        result.spots())
+                        result.locations())
                 : result;
     }
 
     /// In the legacy layout, a DCS that discovers the servers of another DCS was nested in that
     /// section and shared its other settings.
-    private static PlacedDocument unnested(PlacedDocument given, String outer, String inner) {
+    private static LocatedDocument unnested(LocatedDocument given, String outer, String inner) {
         if (!(at(given, List.of(outer, inner)) instanceof Map<?, ?>)) {
             return given;
         }
-        PlacedDocument result = moved(given, new Move(List.of(outer, inner), List.of(inner)));
+        LocatedDocument result = moved(given, new Move(List.of(outer, inner), List.of(inner)));
         for (String key : result.document().section(outer).root().keySet()) {
             result = moved(result, new Move(List.of(outer, key), List.of(inner, key)));
         }
-        return new PlacedDocument(
+        return new LocatedDocument(
                 result.source(),
                 result.document().patched(tree(List.of(outer), null)),
-                result.spots());
+                result.locations());
     }
 
-    private static @Nullable Object at(PlacedDocument given, List<String> path) {
+    private static @Nullable Object at(LocatedDocument given, List<String> path) {
         return given.document().at(path.toArray(String[]::new));
     }
 
-    private static PlacedDocument moved(PlacedDocument given, Move move) {
+    private static LocatedDocument moved(LocatedDocument given, Move move) {
         Object value = at(given, move.from());
         if (value == null || at(given, move.to()) != null) {
             return given;
         }
         ConfigDocument document =
                 given.document().patched(tree(move.to(), value)).patched(tree(move.from(), null));
-        Map<List<String>, Spot> spots = new HashMap<>();
-        given.spots()
+        Map<List<String>, EntryLocation> spots = new HashMap<>();
+        given.locations()
                 .forEach((path, spot) -> {
                     boolean inside =
                             path.size() >= move.from().size()
@@ -106,7 +106,7 @@ final class LegacyLayout {
                     }
                     spots.put(now, spot);
                 });
-        return new PlacedDocument(given.source(), document, spots);
+        return new LocatedDocument(given.source(), document, spots);
     }
 
     /// Returns a document that contains only this value at this path.

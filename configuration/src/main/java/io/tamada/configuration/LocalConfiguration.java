@@ -24,26 +24,26 @@ import org.jspecify.annotations.Nullable;
 /// Use the accessors only if [#isRefused()] is false.
 public final class LocalConfiguration {
 
-    private final PlacedDocument placed;
+    private final LocatedDocument placed;
     private final Catalogue catalogue;
     private final DcsProviders providers;
     private final List<Diagnostic> findings;
 
     LocalConfiguration(
-            PlacedDocument given, Catalogue catalogue, DcsProviders providers, Findings findings) {
+            LocatedDocument given, Catalogue catalogue, DcsProviders providers, Findings findings) {
         this.catalogue = catalogue;
         this.providers = providers;
-        boolean readable = !findings.refused();
+        boolean readable = !findings.isRefused();
         this.placed = readable ? Interpreter.local(catalogue, given, findings) : given;
         if (readable) {
             new Validator(catalogue, placed, findings).check();
-            checkStore(providers, findings);
+            checkDcs(providers, findings);
         }
         this.findings = findings.all();
     }
 
     private LocalConfiguration(LocalConfiguration like, ConfigDocument document) {
-        placed = new PlacedDocument(like.placed.source(), document, like.placed.spots());
+        placed = new LocatedDocument(like.placed.source(), document, like.placed.locations());
         catalogue = like.catalogue;
         providers = like.providers;
         findings = like.findings;
@@ -52,11 +52,11 @@ public final class LocalConfiguration {
     /// Returns this configuration as a running agent can apply it. Settings that require a restart
     /// keep their previous values.
     ///
-    /// @param waiting receives the names of the changed settings that require a restart
-    public LocalConfiguration reloadedOver(LocalConfiguration before, List<String> waiting) {
+    /// @param needRestart receives the names of the changed settings that require a restart
+    public LocalConfiguration reloadedOver(LocalConfiguration before, List<String> needRestart) {
         ConfigDocument document =
-                RestartSettings.kept(catalogue, before.document(), document(), waiting);
-        return waiting.isEmpty() ? this : new LocalConfiguration(this, document);
+                RestartSettings.keepPreviousValues(catalogue, before.document(), document(), needRestart);
+        return needRestart.isEmpty() ? this : new LocalConfiguration(this, document);
     }
 
     /// Returns this configuration with settings replaced as by [ConfigDocument#patched]. They are
@@ -74,7 +74,7 @@ public final class LocalConfiguration {
         return new Catalogue(stores);
     }
 
-    private void checkStore(DcsProviders providers, Findings findings) {
+    private void checkDcs(DcsProviders providers, Findings findings) {
         List<String> given =
                 providers.sections().stream().filter(s -> placed.document().at(s) != null).toList();
         if (given.isEmpty()) {
@@ -93,7 +93,7 @@ public final class LocalConfiguration {
                                     : " (failed to load: " + providers.broken() + ")"));
         } else if (given.size() > 1) {
             findings.invalid(
-                    placed.keyOf(List.of(given.get(1))),
+                    placed.keyLocationOf(List.of(given.get(1))),
                     given.get(1),
                     "more than one DCS is configured; '"
                             + given.getFirst()
@@ -112,7 +112,7 @@ public final class LocalConfiguration {
         }
         for (String problem :
                 providers.forSection(section).problems(placed.document().section(section))) {
-            findings.add(objection(section, problem));
+            findings.add(toDiagnostic(section, problem));
         }
     }
 
@@ -121,14 +121,14 @@ public final class LocalConfiguration {
     /// @param section the section that the error is about
     /// @param problem the message, prefixed with the setting name and a colon if it is about one
     ///   setting
-    public Diagnostic objection(String section, String problem) {
+    public Diagnostic toDiagnostic(String section, String problem) {
         int end = problem.indexOf(": ");
         boolean named =
                 end > 0 && problem.startsWith(section) && !problem.substring(0, end).contains(" ");
         String path = named ? problem.substring(0, end) : section;
         return new Diagnostic(
                 Diagnostic.Severity.REFUSED,
-                placed.placeOf(List.of(path.split("\\."))),
+                placed.locationOf(List.of(path.split("\\."))),
                 path,
                 named ? problem.substring(end + 2) : problem);
     }
@@ -149,8 +149,8 @@ public final class LocalConfiguration {
     }
 
     /// Returns the source location of a setting, for use in messages.
-    public Place placeOf(String... path) {
-        return placed.placeOf(List.of(path));
+    public SourceLocation locationOf(String... path) {
+        return placed.locationOf(List.of(path));
     }
 
     public String scope() {
@@ -167,7 +167,7 @@ public final class LocalConfiguration {
     }
 
     /// Returns the DCS section to use: the first configured one in alphabetical order.
-    public String storeSection() {
+    public String dcsSection() {
         return providers.sections().stream()
                 .filter(section -> document().at(section) != null)
                 .findFirst()
@@ -175,14 +175,14 @@ public final class LocalConfiguration {
     }
 
     /// Returns the `DcsProvider.listenSetting` of the DCS section.
-    public Optional<String> storeListenSetting() {
-        String section = storeSection();
+    public Optional<String> dcsListenSetting() {
+        String section = dcsSection();
         return providers.forSection(section).listenSetting(document().section(section));
     }
 
     /// Returns the `DcsProvider.peers` of the DCS section.
-    public List<String> storePeers() {
-        String section = storeSection();
+    public List<String> dcsPeers() {
+        String section = dcsSection();
         return providers.forSection(section).peers(document().section(section));
     }
 
@@ -221,7 +221,7 @@ public final class LocalConfiguration {
     /// Returns the initial dynamic configuration of a new cluster. It turns on synchronous mode
     /// unless the file chooses otherwise. `synchronous_mode` is set explicitly, because an absent
     /// key means off, for Patroni and for every existing cluster.
-    public ConfigDocument firstDynamic() {
+    public ConfigDocument initialDynamicConfig() {
         ConfigDocument first = document().section("bootstrap", "dcs");
         String mode = DynamicKeys.SYNCHRONOUS_MODE.name();
         if (first.at(mode) != null || !mayInitialize()) {
@@ -231,7 +231,7 @@ public final class LocalConfiguration {
             // Data lost in one Citus group would leave it inconsistent with the other groups.
             return first.with(mode, "quorum");
         }
-        return ReplicationChoice.isMadeIn(first) || ReplicationChoice.namesStandbys(document())
+        return ReplicationChoice.isExplicitIn(first) || ReplicationChoice.setsStandbyNames(document())
                 ? first
                 : first.with(mode, true);
     }
@@ -239,7 +239,7 @@ public final class LocalConfiguration {
     /// Returns a dynamic configuration with the effective values of its `postgresql` section.
     ///
     /// @param problems receives a message for each value that is not used as written
-    public ConfigDocument usable(ConfigDocument dynamic, List<String> problems) {
+    public ConfigDocument interpretDynamic(ConfigDocument dynamic, List<String> problems) {
         return Interpreter.dynamic(catalogue, dynamic, problems);
     }
 
@@ -261,7 +261,7 @@ public final class LocalConfiguration {
         collect(document().root(), List.of(), secrets, others);
         // A password that equals a user name cannot be distinguished from it.
         secrets.removeAll(others);
-        secrets.remove(CrossChecks.UNFILLED);
+        secrets.remove(CrossChecks.PLACEHOLDER);
         return secrets;
     }
 

@@ -66,32 +66,32 @@ final class LocalSources {
     }
 
     /// Reads the files and overrides them with the environment. An empty configuration is an error.
-    PlacedDocument read(Findings findings) {
-        PlacedDocument given = given(findings);
-        if (given.document().root().isEmpty() && !findings.refused()) {
+    LocatedDocument read(Findings findings) {
+        LocatedDocument given = given(findings);
+        if (given.document().root().isEmpty() && !findings.isRefused()) {
             findings.refuse(given.source(), "", emptyMessage());
         }
         return given;
     }
 
     /// Like [#read], but allows an empty configuration.
-    PlacedDocument given(Findings findings) {
-        PlacedDocument written = LegacyLayout.modern(asWritten(findings), environment.stores());
+    LocatedDocument given(Findings findings) {
+        LocatedDocument written = LegacyLayout.toCurrentLayout(asWritten(findings), environment.dcsSections());
         return overridden(written, overrides.get().root(), findings);
     }
 
     /// Overrides a document with the application's values. A secret, such as `password`, also
     /// replaces the setting for its file, `password_file`, and the reverse.
-    private static PlacedDocument overridden(
-            PlacedDocument base, Map<String, ?> values, Findings findings) {
+    private static LocatedDocument overridden(
+            LocatedDocument base, Map<String, ?> values, Findings findings) {
         if (values.isEmpty()) {
             return base;
         }
-        PlacedDocument patch = fromCode(values, findings);
+        LocatedDocument patch = fromCode(values, findings);
         ConfigDocument rest =
                 ConfigDocument.of(
                         withoutOtherForms(base.document().root(), patch.document().root()));
-        return new PlacedDocument(base.source(), rest, base.spots()).patched(patch);
+        return new LocatedDocument(base.source(), rest, base.locations()).patched(patch);
     }
 
     private static Map<String, @Nullable Object> withoutOtherForms(
@@ -116,14 +116,14 @@ final class LocalSources {
         return rest;
     }
 
-    private PlacedDocument asWritten(Findings findings) {
+    private LocatedDocument asWritten(Findings findings) {
         if (file != null || settings != null) {
             Map<String, ?> values = settings == null ? Map.of() : settings.get();
-            PlacedDocument own =
+            LocatedDocument own =
                     file != null
                             ? overridden(files(file, findings), values, findings)
                             : fromCode(values, findings);
-            PlacedDocument over = environment.settings(own.document(), findings);
+            LocatedDocument over = environment.settings(own.document(), findings);
             return over.document().root().isEmpty() ? own : own.patched(over);
         }
         Optional<Map.Entry<String, String>> document = environment.document();
@@ -131,9 +131,9 @@ final class LocalSources {
             environment.warnAboutUnknown(findings);
         }
         if (document.isPresent() && Input.isGarbled(document.get().getValue())) {
-            Place place = Place.variable(document.get().getKey());
+            SourceLocation place = SourceLocation.variable(document.get().getKey());
             findings.refuse(place, "", Input.GARBLED);
-            return PlacedDocument.empty(place);
+            return LocatedDocument.empty(place);
         }
         return document.isPresent()
                 ? YamlReader.mapping(
@@ -145,25 +145,25 @@ final class LocalSources {
 
     /// Converts the application's settings to YAML and parses that, so that they mean what they
     /// would in a file. Line numbers are dropped, because the user never sees that text.
-    private static PlacedDocument fromCode(Map<String, ?> settings, Findings findings) {
-        Place whole = Place.of("settings");
+    private static LocatedDocument fromCode(Map<String, ?> settings, Findings findings) {
+        SourceLocation whole = SourceLocation.of("settings");
         String text;
         try {
             text = YamlWriter.block(ConfigDocument.of(settings).root());
         } catch (SettingValues.Unsupported e) {
             findings.refuse(whole, "", Errors.text(e));
-            return PlacedDocument.empty(whole);
+            return LocatedDocument.empty(whole);
         }
         Findings unreadable = new Findings();
-        PlacedDocument read = YamlReader.mapping(whole.source(), text, unreadable);
+        LocatedDocument read = YamlReader.mapping(whole.source(), text, unreadable);
         unreadable
                 .all()
                 .forEach(each ->
                         findings.add(
                                 new Diagnostic(each.severity(), whole, each.path(), each.text())));
-        Map<List<String>, PlacedDocument.Spot> spots = new HashMap<>(read.spots());
-        spots.replaceAll((_, _) -> new PlacedDocument.Spot(whole, whole));
-        return new PlacedDocument(whole, read.document(), spots);
+        Map<List<String>, LocatedDocument.EntryLocation> spots = new HashMap<>(read.locations());
+        spots.replaceAll((_, _) -> new LocatedDocument.EntryLocation(whole, whole));
+        return new LocatedDocument(whole, read.document(), spots);
     }
 
     private String emptyMessage() {
@@ -176,23 +176,23 @@ final class LocalSources {
     }
 
     /// Returns the settings from individual variables.
-    PlacedDocument environment(Findings findings) {
+    LocatedDocument environment(Findings findings) {
         return environment.settings(ConfigDocument.EMPTY, findings);
     }
 
-    private static PlacedDocument files(Path path, Findings findings) {
-        Place place = Place.of(path.toString());
+    private static LocatedDocument files(Path path, Findings findings) {
+        SourceLocation place = SourceLocation.of(path.toString());
         // False for a file in an inaccessible directory. Reading it then reports the
         // cause.
         if (Files.notExists(path)) {
             findings.refuse(place, "", "no such file or directory; check the configuration path");
-            return PlacedDocument.empty(place);
+            return LocatedDocument.empty(place);
         }
         InputLimits limits = new InputLimits();
         if (!Files.isDirectory(path)) {
             return file(path, findings, limits);
         }
-        PlacedDocument all = PlacedDocument.empty(place);
+        LocatedDocument all = LocatedDocument.empty(place);
         try (Stream<Path> entries = Files.list(path)) {
             List<Path> sorted =
                     entries.filter(Files::isRegularFile)
@@ -212,7 +212,7 @@ final class LocalSources {
                 if (limits.isExceeded()) {
                     break;
                 }
-                PlacedDocument next = file(each, findings, limits);
+                LocatedDocument next = file(each, findings, limits);
                 all = next.document().root().isEmpty() ? all : all.patched(next);
             }
         } catch (IOException e) {
@@ -221,9 +221,9 @@ final class LocalSources {
         return all;
     }
 
-    private static PlacedDocument file(Path file, Findings findings, InputLimits limits) {
+    private static LocatedDocument file(Path file, Findings findings, InputLimits limits) {
         String source = file.toString();
-        Place place = Place.of(source);
+        SourceLocation place = SourceLocation.of(source);
         try {
             return YamlReader.mapping(source, InputReader.text(file), findings, limits);
         } catch (InputReader.Refused e) {
@@ -231,7 +231,7 @@ final class LocalSources {
         } catch (IOException e) {
             findings.refuse(place, "", "cannot read the file: " + reason(e));
         }
-        return PlacedDocument.empty(place);
+        return LocatedDocument.empty(place);
     }
 
     static String reason(IOException e) {

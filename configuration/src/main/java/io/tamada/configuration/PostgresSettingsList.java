@@ -11,7 +11,7 @@ import static io.tamada.configuration.Setting.dynamic;
 import static io.tamada.configuration.Setting.local;
 
 import io.tamada.configuration.Setting.Effect;
-import io.tamada.configuration.Setting.Need;
+import io.tamada.configuration.Setting.Requirement;
 import io.tamada.configuration.keys.PostgresKeys;
 import io.tamada.ha.settings.DynamicKeys;
 import java.util.ArrayList;
@@ -81,15 +81,15 @@ final class PostgresSettingsList {
 
     private static List<Setting> all() {
         List<Setting> all = new ArrayList<>();
-        all.addAll(places());
+        all.addAll(addressesAndPaths());
         all.addAll(users());
         all.addAll(server());
-        all.addAll(work());
-        all.addAll(old());
+        all.addAll(toolsAndCallbacks());
+        all.addAll(legacy());
         return List.copyOf(all);
     }
 
-    private static List<Setting> places() {
+    private static List<Setting> addressesAndPaths() {
         ValueType address = new ValueType.Address(false);
         List<Setting> all =
                 new ArrayList<>(
@@ -98,14 +98,14 @@ final class PostgresSettingsList {
                                                 "postgresql.listen",
                                                 address,
                                                 "Addresses and port on which PostgreSQL listens.")
-                                        .with(Need.EXPECTED)
+                                        .with(Requirement.EXPECTED)
                                         .with(Effect.SERVER)
                                         .env("POSTGRESQL_LISTEN"),
                                 local(
                                                 "postgresql.connect_address",
                                                 address,
                                                 "Address at which other members and clients reach PostgreSQL.")
-                                        .with(Need.EXPECTED)
+                                        .with(Requirement.EXPECTED)
                                         .env("POSTGRESQL_CONNECT_ADDRESS"),
                                 local(
                                                 "postgresql.proxy_address",
@@ -113,7 +113,7 @@ final class PostgresSettingsList {
                                                 "Address at which clients reach PostgreSQL through a proxy.")
                                         .env("POSTGRESQL_PROXY_ADDRESS"),
                                 local("postgresql.data_dir", FILE, "PostgreSQL data directory.")
-                                        .with(Need.REQUIRED)
+                                        .with(Requirement.REQUIRED)
                                         .with(Effect.RESTART)
                                         .env("POSTGRESQL_DATA_DIR"),
                                 local(
@@ -134,7 +134,7 @@ final class PostgresSettingsList {
                                                 "postgresql.pgpass",
                                                 OPTIONAL_FILE,
                                                 "Password file that the agent writes for replication. Two members must not name the same file. If it is not set, each member uses its own `~/tamada-ID.pgpass`, and keeps a copy in `~/pgpass` unless another cluster writes there.")
-                                        .or("~/pgpass")
+                                        .withDefault("~/pgpass")
                                         .with(Effect.RESTART)
                                         .env("POSTGRESQL_PGPASS")));
         for (String program : PROGRAMS) {
@@ -155,7 +155,7 @@ final class PostgresSettingsList {
             String variable = user.toUpperCase(Locale.ROOT) + "_";
             all.add(
                     local(path + "username", TEXT, "Name of the " + user + " account.")
-                            .with(user.equals("rewind") ? Need.OPTIONAL : Need.EXPECTED)
+                            .with(user.equals("rewind") ? Requirement.OPTIONAL : Requirement.EXPECTED)
                             .env(variable + "USERNAME"));
             all.add(
                     local(path + "password", OPTIONAL_TEXT, "Password of this user.")
@@ -233,7 +233,7 @@ final class PostgresSettingsList {
         return all;
     }
 
-    private static List<Setting> work() {
+    private static List<Setting> toolsAndCallbacks() {
         List<Setting> all =
                 new ArrayList<>(
                         List.of(
@@ -280,7 +280,7 @@ final class PostgresSettingsList {
         return all;
     }
 
-    private static List<Setting> old() {
+    private static List<Setting> legacy() {
         return List.of(
                 local(
                         "postgresql.replication",

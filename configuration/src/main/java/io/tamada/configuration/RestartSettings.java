@@ -18,12 +18,12 @@ final class RestartSettings {
     /// Returns the changed document with the previous values of the settings that require a
     /// restart.
     ///
-    /// @param waiting receives the names of those that changed
-    static ConfigDocument kept(
+    /// @param needRestart receives the names of those that changed
+    static ConfigDocument keepPreviousValues(
             Catalogue catalogue,
             ConfigDocument before,
             ConfigDocument changed,
-            List<String> waiting) {
+            List<String> needRestart) {
         ConfigDocument result = changed;
         for (List<String> path : paths(catalogue)) {
             String[] keys = path.toArray(String[]::new);
@@ -31,7 +31,7 @@ final class RestartSettings {
             if ((before.at(keys) == null) != (changed.at(keys) == null)
                     || !sameText(
                             old.at(keys), withoutReloaded(catalogue, path, changed).at(keys))) {
-                waiting.add(String.join(".", path));
+                needRestart.add(String.join(".", path));
                 result = ConfigDocument.of(with(result.root(), path, before.at(keys)));
             }
         }
@@ -43,12 +43,12 @@ final class RestartSettings {
     private static List<List<String>> paths(Catalogue catalogue) {
         List<List<String>> paths = new ArrayList<>();
         for (Setting setting : catalogue.settings()) {
-            boolean store = catalogue.stores().contains(setting.path().getFirst());
+            boolean store = catalogue.dcsSections().contains(setting.path().getFirst());
             if (setting.effect() == Effect.RESTART && setting.layer() != Layer.DYNAMIC && !store) {
                 paths.add(setting.path());
             }
         }
-        new TreeSet<>(catalogue.stores()).forEach(section -> paths.add(List.of(section)));
+        new TreeSet<>(catalogue.dcsSections()).forEach(section -> paths.add(List.of(section)));
         return paths;
     }
 

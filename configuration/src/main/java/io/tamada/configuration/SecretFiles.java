@@ -1,6 +1,6 @@
 package io.tamada.configuration;
 
-import io.tamada.configuration.PlacedDocument.Spot;
+import io.tamada.configuration.LocatedDocument.EntryLocation;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.io.file.InputReader;
@@ -24,12 +24,12 @@ final class SecretFiles {
 
     /// Returns the configuration with the secrets in place of the names of their files. Errors are
     /// added to the findings.
-    static PlacedDocument read(Catalogue catalogue, PlacedDocument given, Findings findings) {
-        String store = catalogue.storeOf(given.document());
-        PlacedDocument result = given;
+    static LocatedDocument read(Catalogue catalogue, LocatedDocument given, Findings findings) {
+        String store = catalogue.dcsSectionOf(given.document());
+        LocatedDocument result = given;
         for (Setting setting : catalogue.secretsWithFiles()) {
             String section = setting.path().getFirst();
-            boolean unused = catalogue.stores().contains(section) && !section.equals(store);
+            boolean unused = catalogue.dcsSections().contains(section) && !section.equals(store);
             if (!unused) {
                 result = read(setting, result, findings);
             }
@@ -38,7 +38,7 @@ final class SecretFiles {
     }
 
     /// Undoes [#read] in a document, for output that must not show the contents of the files.
-    static ConfigDocument named(Catalogue catalogue, PlacedDocument given, ConfigDocument read) {
+    static ConfigDocument withFileNames(Catalogue catalogue, LocatedDocument given, ConfigDocument read) {
         ConfigDocument result = read;
         for (Setting secret : catalogue.secretsWithFiles()) {
             Object name = at(given, secret.file());
@@ -51,19 +51,19 @@ final class SecretFiles {
         return result;
     }
 
-    private static PlacedDocument read(Setting secret, PlacedDocument given, Findings findings) {
+    private static LocatedDocument read(Setting secret, LocatedDocument given, Findings findings) {
         Setting file = secret.file();
         Object name = at(given, file);
         if (name == null) {
             return given;
         }
-        Place place = given.placeOf(file.path());
+        SourceLocation place = given.locationOf(file.path());
         if (at(given, secret) != null) {
             findings.refuse(
                     place,
                     file.name(),
                     "%s is also set, in %s; remove one of them"
-                            .formatted(secret.name(), given.placeOf(secret.path()).source()));
+                            .formatted(secret.name(), given.locationOf(secret.path()).source()));
             return given;
         }
         if (!file.type().accepts(name)) {
@@ -76,9 +76,9 @@ final class SecretFiles {
                     given.document()
                             .patched(LegacyLayout.tree(secret.path(), value))
                             .patched(LegacyLayout.tree(file.path(), null));
-            Map<List<String>, Spot> spots = new HashMap<>(given.spots());
-            spots.put(secret.path(), new Spot(given.keyOf(file.path()), Place.of(name.toString())));
-            return new PlacedDocument(given.source(), document, spots);
+            Map<List<String>, EntryLocation> spots = new HashMap<>(given.locations());
+            spots.put(secret.path(), new EntryLocation(given.keyLocationOf(file.path()), SourceLocation.of(name.toString())));
+            return new LocatedDocument(given.source(), document, spots);
         } catch (InputReader.Refused e) {
             findings.refuse(place, file.name(), name + " is " + Errors.text(e));
         } catch (IOException e) {
@@ -107,7 +107,7 @@ final class SecretFiles {
         throw new InputReader.Refused("not a YAML mapping; expected lines of the form 'key: value'");
     }
 
-    private static @Nullable Object at(PlacedDocument given, Setting setting) {
+    private static @Nullable Object at(LocatedDocument given, Setting setting) {
         return given.document().at(setting.path().toArray(String[]::new));
     }
 }

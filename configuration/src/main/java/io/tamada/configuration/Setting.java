@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 /// documentation.
 ///
 /// @param path the keys from the root of the layer
-/// @param standard the default value as a string; null if there is none
+/// @param defaultText the default value as a string; null if there is none
 /// @param variable the environment variable without its prefix; null if there is none
 /// @param secret true if the value is never displayed
 /// @param doc a short description
 public record Setting(
         List<String> path,
         ValueType type,
-        @Nullable String standard,
+        @Nullable String defaultText,
         Layer layer,
         Effect effect,
-        Need need,
+        Requirement need,
         @Nullable String variable,
         boolean secret,
         String doc) {
@@ -47,7 +47,7 @@ public record Setting(
     }
 
     /// Whether a setting is required.
-    public enum Need {
+    public enum Requirement {
         OPTIONAL,
         /// Validation fails without it, but the agent starts.
         EXPECTED,
@@ -65,7 +65,7 @@ public record Setting(
                 null,
                 Layer.LOCAL,
                 Effect.RELOAD,
-                Need.OPTIONAL,
+                Requirement.OPTIONAL,
                 null,
                 false,
                 doc);
@@ -117,31 +117,31 @@ public record Setting(
     }
 
     private static Setting declared(Key key, ValueType type, Object defaultValue) {
-        return local(key.name(), type, key.doc()).or(defaultValue.toString());
+        return local(key.name(), type, key.doc()).withDefault(defaultValue.toString());
     }
 
     private Setting in(Layer value) {
-        return new Setting(path, type, standard, value, effect, need, variable, secret, doc);
+        return new Setting(path, type, defaultText, value, effect, need, variable, secret, doc);
     }
 
-    Setting or(String value) {
+    Setting withDefault(String value) {
         return new Setting(path, type, value, layer, effect, need, variable, secret, doc);
     }
 
     Setting with(Effect value) {
-        return new Setting(path, type, standard, layer, value, need, variable, secret, doc);
+        return new Setting(path, type, defaultText, layer, value, need, variable, secret, doc);
     }
 
-    Setting with(Need value) {
-        return new Setting(path, type, standard, layer, effect, value, variable, secret, doc);
+    Setting with(Requirement value) {
+        return new Setting(path, type, defaultText, layer, effect, value, variable, secret, doc);
     }
 
     Setting env(String value) {
-        return new Setting(path, type, standard, layer, effect, need, value, secret, doc);
+        return new Setting(path, type, defaultText, layer, effect, need, value, secret, doc);
     }
 
     Setting asSecret() {
-        return new Setting(path, type, standard, layer, effect, need, variable, true, doc);
+        return new Setting(path, type, defaultText, layer, effect, need, variable, true, doc);
     }
 
     /// Returns the setting that names a file with the value of this secret.

@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 /// lower value than its primary. They can be set only in the dynamic configuration.
 final class SharedParameters {
 
-    private static final List<String> PLACE = List.of("postgresql", "parameters");
+    private static final List<String> PARENT_PATH = List.of("postgresql", "parameters");
 
     /// PostgreSQL's upper limit for process counts.
     private static final int PROCESSES_MAX = 262_143;
 
     /// Parameters that the agent sets, mapped to the setting that each is derived from.
-    private static final Map<String, String> GIVEN =
+    private static final Map<String, String> DERIVED_FROM =
             Map.of(
                     "listen_addresses", "postgresql.listen",
                     "port", "postgresql.listen",
@@ -91,8 +91,8 @@ final class SharedParameters {
     }
 
     private static Setting setting(SharedParameter shared, ValueType type, String doc) {
-        return dynamic(String.join(".", PLACE) + "." + shared.parameter(), type, doc)
-                .or(shared.defaultValue())
+        return dynamic(String.join(".", PARENT_PATH) + "." + shared.parameter(), type, doc)
+                .withDefault(shared.defaultValue())
                 .with(Effect.SERVER);
     }
 
@@ -100,7 +100,7 @@ final class SharedParameters {
     ///
     /// @param parent the parent path, without `bootstrap.dcs`
     static String key(List<String> parent, String key) {
-        return parent.equals(PLACE) ? key.toLowerCase(Locale.ROOT) : key;
+        return parent.equals(PARENT_PATH) ? key.toLowerCase(Locale.ROOT) : key;
     }
 
     /// Explains why a parameter has no effect in the local configuration or in the role-specific
@@ -110,14 +110,14 @@ final class SharedParameters {
     static Optional<String> misplaced(List<String> path) {
         boolean parameter =
                 path.size() == 3
-                        && path.getFirst().equals(PLACE.getFirst())
-                        && path.get(1).startsWith(PLACE.getLast());
+                        && path.getFirst().equals(PARENT_PATH.getFirst())
+                        && path.get(1).startsWith(PARENT_PATH.getLast());
         if (!parameter) {
             return Optional.empty();
         }
         String name = path.getLast().toLowerCase(Locale.ROOT);
-        if (GIVEN.containsKey(name)) {
-            return Optional.of("has no effect; " + GIVEN.get(name) + " determines its value");
+        if (DERIVED_FROM.containsKey(name)) {
+            return Optional.of("has no effect; " + DERIVED_FROM.get(name) + " determines its value");
         }
         return ALL.stream()
                 .filter(setting -> setting.path().getLast().equals(name))

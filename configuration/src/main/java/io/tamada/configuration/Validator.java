@@ -3,7 +3,7 @@ package io.tamada.configuration;
 import io.tamada.configuration.Catalogue.Branch;
 import io.tamada.configuration.Diagnostic.Severity;
 import io.tamada.configuration.Setting.Layer;
-import io.tamada.configuration.Setting.Need;
+import io.tamada.configuration.Setting.Requirement;
 import io.tamada.ha.model.internal.ConfigSecrets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -30,30 +30,30 @@ final class Validator {
     private static final List<String> MATCHER_KEYS = List.of("name", "type", "database", "plugin");
 
     private final Catalogue catalogue;
-    private final PlacedDocument local;
+    private final LocatedDocument local;
     private final Findings findings;
 
-    Validator(Catalogue catalogue, PlacedDocument local, Findings findings) {
+    Validator(Catalogue catalogue, LocatedDocument local, Findings findings) {
         this.catalogue = catalogue;
         this.local = local;
         this.findings = findings;
     }
 
     void check() {
-        level(catalogue.localRoot(), local.document().root(), List.of());
-        missing();
+        checkSection(catalogue.localRoot(), local.document().root(), List.of());
+        reportMissing();
         new CrossChecks(catalogue, local, findings).check();
     }
 
     /// Checks only the keys of the initial dynamic configuration.
     void checkDynamic() {
-        level(
+        checkSection(
                 catalogue.dynamicRoot(),
                 local.document().section("bootstrap", "dcs").root(),
-                Catalogue.FIRST_DYNAMIC);
+                Catalogue.BOOTSTRAP_DCS);
     }
 
-    private void level(Branch branch, Map<?, ?> values, List<String> path) {
+    private void checkSection(Branch branch, Map<?, ?> values, List<String> path) {
         Set<String> own = userDefinedKeys(path);
         values.forEach((name, value) -> {
             String key = String.valueOf(name);
@@ -61,17 +61,17 @@ final class Validator {
             here.add(key);
             Branch known = branch.children.get(SharedParameters.key(Catalogue.inLayer(path), key));
             if (known != null) {
-                known(known, value, here);
+                checkKnownKey(known, value, here);
             } else if (branch.isOpen()) {
                 SharedParameters.misplaced(Catalogue.inLayer(here))
-                        .ifPresent(why -> findings.notice(local.keyOf(here), name(here), why));
+                        .ifPresent(why -> findings.notice(local.keyLocationOf(here), name(here), why));
             } else if (!own.contains(key)) {
-                unknown(branch, key, value, here);
+                reportUnknownKey(branch, key, value, here);
             }
         });
     }
 
-    private void known(Branch branch, @Nullable Object value, List<String> path) {
+    private void checkKnownKey(Branch branch, @Nullable Object value, List<String> path) {
         Setting setting = branch.setting;
         if (value == null) {
             return;
@@ -80,29 +80,29 @@ final class Validator {
             options.reservedAmong(value)
                     .forEach(option ->
                             findings.invalid(
-                                    local.placeOf(path),
+                                    local.locationOf(path),
                                     name(path),
                                     "option '" + option + "' is reserved by the agent; remove it"));
         } else if (value instanceof Map<?, ?> map) {
-            level(branch, map, path);
+            checkSection(branch, map, path);
         }
         if (setting != null) {
-            slots(setting.name(), value, path);
+            checkSlots(setting.name(), value, path);
         }
     }
 
     /// Checks the attributes of permanent and ignored slots. The slot names are user-defined, but
     /// their attributes are not.
-    private void slots(String setting, Object value, List<String> path) {
+    private void checkSlots(String setting, Object value, List<String> path) {
         if (SLOT_SETTINGS.contains(setting) && value instanceof Map<?, ?> slots) {
             slots.forEach(
-                    (name, slot) -> attributes(slot, SLOT_KEYS, with(path, String.valueOf(name))));
+                    (name, slot) -> checkAttributes(slot, SLOT_KEYS, with(path, String.valueOf(name))));
         } else if (setting.equals("ignore_slots") && value instanceof List<?> matchers) {
-            matchers.forEach(matcher -> attributes(matcher, MATCHER_KEYS, path));
+            matchers.forEach(matcher -> checkAttributes(matcher, MATCHER_KEYS, path));
         }
     }
 
-    private void attributes(@Nullable Object value, List<String> known, List<String> path) {
+    private void checkAttributes(@Nullable Object value, List<String> known, List<String> path) {
         if (value instanceof Map<?, ?> map) {
             map.keySet().stream()
                     .map(String::valueOf)
@@ -110,15 +110,15 @@ final class Validator {
                     .map(key -> with(path, key))
                     .forEach(key ->
                             findings.notice(
-                                    local.keyOf(key),
+                                    local.keyLocationOf(key),
                                     name(key),
                                     "unknown key, ignored; expected one of "
                                             + String.join(", ", known)));
         }
     }
 
-    private void unknown(Branch branch, String key, @Nullable Object value, List<String> path) {
-        Place place = local.keyOf(path);
+    private void reportUnknownKey(Branch branch, String key, @Nullable Object value, List<String> path) {
+        SourceLocation place = local.keyLocationOf(path);
         String shown = shownName(branch, value, path);
         Optional<String> section = misindented(key, value, path);
         Optional<String> elsewhere = correctLocation(key, path);
@@ -153,7 +153,7 @@ final class Validator {
     private boolean lacksRequired(List<String> path) {
         String prefix = name(path) + ".";
         return catalogue.settings().stream()
-                .filter(setting -> setting.need() == Need.REQUIRED)
+                .filter(setting -> setting.need() == Requirement.REQUIRED)
                 .anyMatch(
                         setting -> (setting.name() + ".").startsWith(prefix) && isMissing(setting));
     }
@@ -161,8 +161,8 @@ final class Validator {
     private boolean isMissing(Setting setting) {
         String section = setting.path().getFirst();
         boolean unused =
-                catalogue.stores().contains(section)
-                        && !section.equals(catalogue.storeOf(local.document()));
+                catalogue.dcsSections().contains(section)
+                        && !section.equals(catalogue.dcsSectionOf(local.document()));
         return !unused && local.document().at(setting.path().toArray(String[]::new)) == null;
     }
 
@@ -173,18 +173,18 @@ final class Validator {
         if (!(value instanceof Map<?, ?> given)) {
             return Optional.empty();
         }
-        int outermost = Catalogue.isDynamic(path) ? Catalogue.FIRST_DYNAMIC.size() : 0;
+        int outermost = Catalogue.isDynamic(path) ? Catalogue.BOOTSTRAP_DCS.size() : 0;
         List<String> parent = path.subList(0, path.size() - 1);
-        List<List<String>> homes = new ArrayList<>();
+        List<List<String>> possibleParents = new ArrayList<>();
         for (int depth = parent.size() - 1; depth >= outermost; depth--) {
-            homes.add(parent.subList(0, depth));
+            possibleParents.add(parent.subList(0, depth));
         }
         if (local.document().at(parent.toArray(String[]::new)) instanceof Map<?, ?> siblings) {
             catalogue.childrenOf(parent).stream()
                     .filter(siblings::containsKey)
-                    .forEach(sibling -> homes.add(with(parent, sibling)));
+                    .forEach(sibling -> possibleParents.add(with(parent, sibling)));
         }
-        return homes.stream()
+        return possibleParents.stream()
                 .map(home -> with(home, key))
                 .filter(meant -> catalogue.childrenOf(meant).stream().anyMatch(given::containsKey))
                 .map(Validator::name)
@@ -272,9 +272,9 @@ final class Validator {
         }
     }
 
-    private void missing() {
+    private void reportMissing() {
         for (Setting setting : catalogue.settings()) {
-            if (setting.need() == Need.OPTIONAL || !isMissing(setting)) {
+            if (setting.need() == Requirement.OPTIONAL || !isMissing(setting)) {
                 continue;
             }
             String text =
@@ -283,8 +283,8 @@ final class Validator {
                             + (setting.variable() == null
                                     ? ""
                                     : " (or set PATRONI_" + setting.variable() + ")");
-            Place place = local.keyOf(setting.path());
-            if (setting.need() == Need.REQUIRED) {
+            SourceLocation place = local.keyLocationOf(setting.path());
+            if (setting.need() == Requirement.REQUIRED) {
                 findings.refuse(place, setting.name(), text);
             } else {
                 findings.invalid(place, setting.name(), text);

@@ -1,6 +1,6 @@
 package io.tamada.configuration;
 
-import io.tamada.configuration.PlacedDocument.Spot;
+import io.tamada.configuration.LocatedDocument.EntryLocation;
 import io.tamada.ha.limits.Input;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.Errors;
@@ -60,7 +60,7 @@ public final class YamlReader {
     private final Findings findings;
     private final InputLimits limits;
     private final Parser parser;
-    private final Map<List<String>, Spot> spots = new HashMap<>();
+    private final Map<List<String>, EntryLocation> spots = new HashMap<>();
     private final Map<String, Anchored> anchors = new HashMap<>();
     private final List<String> path = new ArrayList<>();
     private @Nullable Mark position;
@@ -78,12 +78,12 @@ public final class YamlReader {
     }
 
     /// Parses a document whose root is a mapping. An empty document produces an empty tree.
-    public static PlacedDocument mapping(String source, String text, Findings findings) {
+    public static LocatedDocument mapping(String source, String text, Findings findings) {
         return mapping(source, text, findings, new InputLimits());
     }
 
     /// Parses one of several documents that share the limits.
-    static PlacedDocument mapping(
+    static LocatedDocument mapping(
             String source, String text, Findings findings, InputLimits limits) {
         return new YamlReader(source, text, findings, limits).document();
     }
@@ -95,21 +95,21 @@ public final class YamlReader {
         return new YamlReader(source, text, findings, new InputLimits()).read();
     }
 
-    private PlacedDocument document() {
-        Place whole = Place.of(source);
+    private LocatedDocument document() {
+        SourceLocation whole = SourceLocation.of(source);
         return switch (read()) {
-            case null -> PlacedDocument.empty(whole);
+            case null -> LocatedDocument.empty(whole);
             case Map<?, ?> map -> {
                 Map<String, @Nullable Object> typed = new LinkedHashMap<>();
                 map.forEach((key, value) -> typed.put(String.valueOf(key), value));
-                yield new PlacedDocument(whole, ConfigDocument.of(typed), spots);
+                yield new LocatedDocument(whole, ConfigDocument.of(typed), spots);
             }
             default -> {
                 findings.refuse(
-                        new Place(source, 1, 1),
+                        new SourceLocation(source, 1, 1),
                         "",
                         "not a mapping; expected lines of the form 'key: value'");
-                yield PlacedDocument.empty(whole);
+                yield LocatedDocument.empty(whole);
             }
         };
     }
@@ -283,7 +283,7 @@ public final class YamlReader {
         if (path.size() <= PLACES_DEPTH_MAX && limits.values() <= PLACES_MAX) {
             spots.put(
                     List.copyOf(path),
-                    new Spot(place(key.getStartMark()), place(value.getStartMark())));
+                    new EntryLocation(place(key.getStartMark()), place(value.getStartMark())));
         }
         Object result = node(value);
         path.removeLast();
@@ -298,16 +298,16 @@ public final class YamlReader {
         }
     }
 
-    private Place place(@Nullable Mark mark) {
+    private SourceLocation place(@Nullable Mark mark) {
         return mark == null
-                ? Place.of(source)
-                : new Place(source, mark.getLine() + 1, mark.getColumn() + 1);
+                ? SourceLocation.of(source)
+                : new SourceLocation(source, mark.getLine() + 1, mark.getColumn() + 1);
     }
 
-    private Place placeOfIndex(int index) {
+    private SourceLocation placeOfIndex(int index) {
         String before = text.substring(0, Math.clamp(index, 0, text.length()));
         int line = (int) before.chars().filter(c -> c == '\n').count() + 1;
-        return new Place(source, line, before.length() - before.lastIndexOf('\n'));
+        return new SourceLocation(source, line, before.length() - before.lastIndexOf('\n'));
     }
 
     /// Returns the parser's message without the input that it quotes.

@@ -26,19 +26,19 @@ class CatalogueTest {
             new Catalogue(Map.of("shelf", new ShelfProvider().settings()));
 
     @Test
-    void pathsAndVariablesAreUnique() {
+    void paths_and_variables_are_unique() {
         assertThat(catalogue.settings()).extracting(Setting::name).doesNotHaveDuplicates();
         assertThat(catalogue.settings().stream().map(Setting::variable).filter(Objects::nonNull))
                 .doesNotHaveDuplicates();
     }
 
     @Test
-    void everySettingAcceptsItsOwnStandardAndIsDocumented() {
+    void every_setting_accepts_its_default_and_is_documented() {
         assertThat(catalogue.settings())
                 .allSatisfy(setting -> {
                     assertThat(setting.doc()).endsWith(".");
-                    if (setting.standard() != null) {
-                        assertThat(setting.type().accepts(setting.standard()))
+                    if (setting.defaultText() != null) {
+                        assertThat(setting.type().accepts(setting.defaultText()))
                                 .as(setting.name())
                                 .isTrue();
                     }
@@ -46,7 +46,7 @@ class CatalogueTest {
     }
 
     @Test
-    void everySettingIsAsPatronisUsersKnowIt() throws IOException {
+    void every_setting_matches_its_definition_in_patroni() throws IOException {
         Map<String, Setting> known = new HashMap<>();
         catalogue.settings().forEach(setting -> known.put(setting.name(), setting));
         List<String> wrong = new ArrayList<>();
@@ -76,7 +76,7 @@ class CatalogueTest {
                     case BOTH -> "both";
                 },
                 setting.effect().name().toLowerCase(Locale.ROOT),
-                setting.standard() == null ? "-" : setting.standard(),
+                setting.defaultText() == null ? "-" : setting.defaultText(),
                 taken ? fits : "(not " + fits + ")",
                 refused ? doesNot : "(also " + doesNot + ")",
                 variable(setting));
@@ -118,7 +118,7 @@ class CatalogueTest {
     }
 
     @Test
-    void aWrongDynamicValueDoesNotCostTheOthers() {
+    void an_invalid_dynamic_value_does_not_affect_the_others() {
         ConfigDocument dynamic =
                 ConfigDocument.of(
                         Map.of(
@@ -151,7 +151,7 @@ class CatalogueTest {
     }
 
     @Test
-    void secretsAreKnownByCatalogueProviderAndName() {
+    void secrets_are_known_by_catalogue_provider_and_name() {
         assertThat(
                         catalogue.isSecret(
                                 List.of("postgresql", "authentication", "rewind", "password")))

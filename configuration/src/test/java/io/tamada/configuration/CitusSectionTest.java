@@ -20,7 +20,7 @@ class CitusSectionTest {
     }
 
     @Test
-    void aListOfDatabasesKeepsTheMemberInItsGroup() {
+    void a_list_of_databases_keeps_the_member_in_its_group() {
         LocalConfiguration local = read("{group: 1, databases: [shop, billing, shop]}", Map.of());
 
         assertThat(local.findings()).isEmpty();
@@ -44,7 +44,7 @@ class CitusSectionTest {
                 "{group: 1, database: shop, databases: [shop]}",
                 "{group: 1, of_a_later_release: [shop]}"
             })
-    void aSectionThatCannotBeUsedRefusesTheStart(String section) {
+    void a_section_that_cannot_be_used_refuses_the_start(String section) {
         assertThat(read(section, Map.of()).findings())
                 .filteredOn(found -> found.severity() == Diagnostic.Severity.REFUSED)
                 .singleElement()
@@ -52,7 +52,7 @@ class CitusSectionTest {
     }
 
     @Test
-    void anInvalidVariableIsNotReplacedByTheGroupInTheFile() {
+    void an_invalid_variable_is_not_replaced_by_the_group_in_the_file() {
         Map<String, String> environment = Map.of("PATRONI_CITUS_GROUP", "two");
 
         assertThat(read("{group: 1, database: shop}", environment).isRefused()).isTrue();
@@ -60,7 +60,7 @@ class CitusSectionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{}", "{group: null, database: null}"})
-    void anEmptySectionMeansNoCitus(String section) {
+    void an_empty_section_means_no_citus(String section) {
         LocalConfiguration local = read(section, Map.of());
 
         assertThat(local.isRefused()).isFalse();

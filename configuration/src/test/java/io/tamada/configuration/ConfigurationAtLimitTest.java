@@ -26,7 +26,7 @@ class ConfigurationAtLimitTest {
     private static final int VALUE_BYTES = InputLimits.LINE_MAX - 1000;
 
     @Test
-    void worksWithTheLaunchersStackAndHeap(@TempDir Path directory) throws Exception {
+    void works_with_the_launchers_stack_and_heap(@TempDir Path directory) throws Exception {
         AtLimit.run(ConfigurationAtLimitTest.class, directory);
     }
 

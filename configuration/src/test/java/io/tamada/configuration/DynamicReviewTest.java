@@ -15,7 +15,7 @@ class DynamicReviewTest {
     }
 
     @Test
-    void typosAndInvalidValuesAreProblemsAndOtherKeysAreNotes() {
+    void typos_and_invalid_values_are_problems_and_other_keys_are_notes() {
         DynamicReview review =
                 DynamicReview.of(
                         yaml(
@@ -35,7 +35,7 @@ class DynamicReviewTest {
     }
 
     @Test
-    void everyStoredKeyWithoutEffectIsNamed() {
+    void every_stored_key_without_effect_is_named() {
         ConfigDocument stored =
                 yaml(
                         """
@@ -61,7 +61,7 @@ class DynamicReviewTest {
     }
 
     @Test
-    void aUsualConfigurationAndAnOldMistakeGiveNoFinding() {
+    void a_usual_configuration_and_an_old_mistake_give_no_finding() {
         ConfigDocument usual =
                 yaml(
                         """
@@ -86,7 +86,7 @@ class DynamicReviewTest {
     }
 
     @Test
-    void aDifferenceShowsNoSecret() {
+    void a_difference_shows_no_secret() {
         ConfigDocument before = yaml("{ttl: 30, postgresql: {pg_hba: [a, b], pg_ident: [a, b]}}");
         ConfigDocument after =
                 yaml(
@@ -112,7 +112,7 @@ class DynamicReviewTest {
     }
 
     @Test
-    void everySettingRefusesAValueOfNoPossibleShape() {
+    void every_setting_refuses_a_value_of_the_wrong_type() {
         assertThat(DynamicSettings.ALL)
                 .allSatisfy(setting -> {
                     ConfigDocument wrong =
@@ -126,7 +126,7 @@ class DynamicReviewTest {
     }
 
     @Test
-    void aValueThatWouldBeIgnoredIsAProblemUnlessItIsEmpty() {
+    void a_value_that_would_be_ignored_is_a_problem_unless_it_is_empty() {
         assertThat(
                         List.of(
                                 "ignore_slots: x",
@@ -150,7 +150,7 @@ class DynamicReviewTest {
     }
 
     @Test
-    void aFirstConfigurationThatNoMemberCouldReadFailsValidation() {
+    void a_first_configuration_that_no_member_could_read_fails_validation() {
         Findings findings = new Findings();
         String text = "bootstrap: {dcs: {own: [" + "1,".repeat(70_000) + "1]}}";
 
@@ -167,7 +167,7 @@ class DynamicReviewTest {
     }
 
     @Test
-    void whatPatroniRunsWithIsNoProblem() {
+    void values_that_patroni_accepts_are_not_problems() {
         assertThat(
                         List.of(
                                 "{slots: null, ignore_slots: null, standby_cluster: null}",

@@ -29,7 +29,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void variablesBecomeSettings() {
+    void variables_become_settings() {
         ConfigDocument read =
                 read(
                         Map.of(
@@ -58,7 +58,7 @@ class EnvironmentTest {
 
     /// All that Patroni heeds outside the stores' sections, and what it documents without heeding.
     @Test
-    void everyVariableThatPatroniReadsIsASetting() {
+    void every_variable_that_patroni_reads_is_a_setting() {
         String names =
                 """
                 NAME NAMESPACE SCOPE THREAD_POOL_SIZE THREAD_STACK_SIZE LOGLEVEL LOGFORMAT LOG_DATEFMT
@@ -85,7 +85,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void aStoresVariablesAreThoseThatItsProviderTells() {
+    void the_dcs_provider_defines_the_variables_of_its_section() {
         ConfigDocument read =
                 read(
                         Map.of(
@@ -118,7 +118,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void aMisspeltVariableIsNoticedWithTheNameThatWasMeant() {
+    void a_misspelled_variable_gets_a_warning_with_the_intended_name() {
         assertThat(read(Map.of("PATRONI_SHELF_BORDS", "x", "TAMADA_RESTAPI_LISTN", "y")).root())
                 .isEmpty();
         assertThat(findings.all())
@@ -131,7 +131,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void everyUnknownVariableIsNamedExceptThoseOfKubernetesAndTheLauncher() {
+    void every_unknown_variable_is_named_except_those_of_kubernetes_and_the_launcher() {
         var _ =
                 read(
                         Map.of(
@@ -147,11 +147,11 @@ class EnvironmentTest {
                 .extracting(Diagnostic::toString)
                 .containsExactly(
                         "environment variable PATRONI_OF_A_LATER_RELEASE: unknown variable, ignored");
-        assertThat(findings.valid()).isTrue();
+        assertThat(findings.isValid()).isTrue();
     }
 
     @Test
-    void bracketsInQuotesBelongToTheItemOfAList() {
+    void brackets_in_quotes_belong_to_the_item_of_a_list() {
         for (String text : List.of("'[::1]:1',\"[::1]:2\"", "['[::1]:1', '[::1]:2']")) {
             assertThat(read(Map.of("PATRONI_SHELF_BOARDS", text)).at("shelf", "boards"))
                     .isEqualTo(List.of("[::1]:1", "[::1]:2"));
@@ -159,7 +159,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void aStoresCredentialsAloneDontChooseIt() {
+    void credentials_alone_do_not_select_a_dcs() {
         assertThat(
                         read(Map.of("PATRONI_SHELF_USERNAME", "u", "PATRONI_SHELF_PASSWORD", "p"))
                                 .root())
@@ -167,7 +167,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void aPasswordAloneCountsWhereAFileChoosesTheStore() {
+    void a_password_variable_applies_to_the_dcs_that_the_file_selects() {
         Path file = ShelfConfiguration.write(directory, "shelf: {host: 10.0.0.9}\n");
         ConfigDocument given =
                 Configurations.reader(file, Map.of("PATRONI_SHELF_PASSWORD", "open-sesame"))
@@ -178,7 +178,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void ourOwnPrefixWins() {
+    void our_own_prefix_wins() {
         assertThat(
                         read(Map.of(
                                         "PATRONI_SCOPE",
@@ -196,7 +196,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void bothPrefixesWithTheSameValueAreNoNews() {
+    void both_prefixes_with_the_same_value_give_no_warning() {
         Map<String, String> both =
                 Map.of("PATRONI_SCOPE", "a", "TAMADA_SCOPE", "a", "TAMADA_NAME", "");
         assertThat(read(both).root()).isEqualTo(Map.of("scope", "a"));
@@ -204,7 +204,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void aVariableThatCantBeReadIsNamedWithoutItsValue() {
+    void a_variable_that_cant_be_read_is_named_without_its_value() {
         read(Map.of("PATRONI_SHELF_BOARDS", "[sesame", "PATRONI_SHELF_LABELS", "sesame]["));
 
         assertThat(findings.of(Diagnostic.Severity.INVALID))
@@ -216,17 +216,17 @@ class EnvironmentTest {
     }
 
     @Test
-    void variablesWinOverTheFile() {
+    void variables_win_over_the_file() {
         LocalConfiguration read =
                 Configurations.read(
                         directory, ShelfConfiguration.COMPLETE, Map.of("PATRONI_NAME", "node9"));
 
         assertThat(read.name().value()).isEqualTo("node9");
-        assertThat(read.placeOf("name")).hasToString("environment variable PATRONI_NAME");
+        assertThat(read.locationOf("name")).hasToString("environment variable PATRONI_NAME");
     }
 
     @Test
-    void aWholeDocumentInAVariableStandsAlone() {
+    void a_complete_document_in_a_variable_disables_the_other_variables() {
         Map<String, String> variables = new HashMap<>();
         variables.put("PATRONI_CONFIGURATION", ShelfConfiguration.COMPLETE);
         variables.put("PATRONI_NAME", "ignored");
@@ -242,17 +242,17 @@ class EnvironmentTest {
     }
 
     @Test
-    void aVariableThatCantBeConvertedIsIgnoredUnlessItRestrictsAccess() {
+    void a_variable_that_cant_be_converted_is_ignored_unless_it_restricts_access() {
         assertThat(read(Map.of("PATRONI_SHELF_PORT", "x", "PATRONI_CTL_INSECURE", "x")).root())
                 .isEmpty();
-        assertThat(findings.refused()).isFalse();
+        assertThat(findings.isRefused()).isFalse();
 
         read(Map.of("PATRONI_RESTAPI_ALLOWLIST", "[10.0.0.1"));
-        assertThat(findings.refused()).isTrue();
+        assertThat(findings.isRefused()).isTrue();
     }
 
     @Test
-    void aCompleteEnvironmentReplacesAFileThatNeverExisted() throws IOException {
+    void a_complete_environment_replaces_a_file_that_never_existed() throws IOException {
         Map<String, String> variables =
                 Map.of("PATRONI_CONFIGURATION", ShelfConfiguration.COMPLETE);
         assertThat(

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HostPortTest {
 
     @Test
-    void theCommonNotationsAreRead() {
+    void the_common_notations_are_read() {
         assertThat(HostPort.parse("10.0.0.1:8008", null))
                 .contains(new HostPort(List.of("10.0.0.1"), 8008));
         assertThat(HostPort.parse("a, [::1]:5432", null))
@@ -36,7 +36,7 @@ class HostPortTest {
                 "a b:1",
                 "http://host:1"
             })
-    void theRestIsNot(String text) {
+    void the_rest_is_not(String text) {
         assertThat(HostPort.parse(text, null)).isEmpty();
     }
 }

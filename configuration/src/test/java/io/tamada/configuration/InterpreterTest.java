@@ -76,7 +76,7 @@ class InterpreterTest {
                 "tags                             | [nosync]     | [nosync]    | REFUSED",
                 "shelf.port                       | ''           | null        | INVALID"
             })
-    void aValueHasItsMeaning(String setting, String yaml, String meaning, Severity severity) {
+    void each_written_value_has_the_expected_effective_value(String setting, String yaml, String meaning, Severity severity) {
         LocalConfiguration read = with(setting, yaml);
 
         assertThat(String.valueOf(read.document().at(setting.split("\\.")))).isEqualTo(meaning);
@@ -86,13 +86,13 @@ class InterpreterTest {
     }
 
     @Test
-    void anIgnoredLocalValueStillHidesTheDynamicOne() {
+    void an_ignored_local_value_still_hides_the_dynamic_one() {
         assertThat(with("postgresql.pre_promote", "''").document().section("postgresql").root())
                 .containsEntry("pre_promote", null);
     }
 
     @Test
-    void toolsReadAPasswordAsTheAgentDoes() {
+    void tools_read_a_password_as_the_agent_does() {
         Path file =
                 ShelfConfiguration.write(directory, "restapi: {authentication: {password: on}}");
 
@@ -105,7 +105,7 @@ class InterpreterTest {
     }
 
     @Test
-    void manyWarningsDoNotHideARefusal() {
+    void many_warnings_do_not_hide_a_refusal() {
         String unknown =
                 IntStream.range(0, 600)
                         .mapToObj(i -> "own" + i + ": x\n")

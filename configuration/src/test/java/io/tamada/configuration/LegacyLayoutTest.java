@@ -22,7 +22,7 @@ class LegacyLayoutTest {
     @TempDir Path directory;
 
     @Test
-    void usersOfAnOldFileAreThoseOfToday() {
+    void legacy_user_settings_move_to_the_authentication_section() {
         LocalConfiguration read =
                 Configurations.read(
                         directory,
@@ -51,23 +51,23 @@ class LegacyLayoutTest {
     }
 
     @Test
-    void aStoreInsideAnothersSectionIsTheOneThatCounts() {
-        PlacedDocument given =
+    void a_dcs_section_nested_in_another_is_the_one_that_is_used() {
+        LocatedDocument given =
                 YamlReader.mapping(
                         "node.yml",
                         "keeper: {use_ssl: true, finder: {hosts: [a], port: 80}}\n",
                         new Findings());
-        PlacedDocument modern = LegacyLayout.modern(given, Set.of("finder", "keeper"));
+        LocatedDocument modern = LegacyLayout.toCurrentLayout(given, Set.of("finder", "keeper"));
         assertThat(modern.document().root())
                 .isEqualTo(
                         Map.of(
                                 "finder",
                                 Map.of("use_ssl", true, "hosts", List.of("a"), "port", 80L)));
-        assertThat(modern.placeOf(List.of("finder", "port")).toString()).isEqualTo("node.yml:1:52");
+        assertThat(modern.locationOf(List.of("finder", "port")).toString()).isEqualTo("node.yml:1:52");
     }
 
     @Test
-    void theCurrentPlaceOfASettingWinsOverItsOldOne() {
+    void the_current_location_of_a_setting_overrides_its_legacy_location() {
         LocalConfiguration read =
                 Configurations.read(
                         directory,
@@ -80,7 +80,7 @@ class LegacyLayoutTest {
     }
 
     @Test
-    void theUserForRewindIsTheSuperuserWhereThereIsNoOther() {
+    void the_user_for_rewind_is_the_superuser_where_there_is_no_other() {
         String yaml =
                 ShelfConfiguration.COMPLETE.replace(TODAY, "  pg_rewind: {username: admin}\n");
 

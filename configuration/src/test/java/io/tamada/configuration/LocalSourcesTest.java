@@ -25,7 +25,7 @@ class LocalSourcesTest {
     }
 
     @Test
-    void filesOfADirectoryAreLaidOverEachOther() throws IOException {
+    void the_files_of_a_directory_are_merged() throws IOException {
         Files.writeString(directory.resolve("10-base.yml"), ShelfConfiguration.COMPLETE);
         Files.writeString(
                 directory.resolve("20-own.yaml"),
@@ -36,8 +36,8 @@ class LocalSourcesTest {
 
         assertThat(read.name().value()).isEqualTo("node2");
         assertThat(read.tags().all()).isEqualTo(Map.of("nosync", true));
-        assertThat(read.placeOf("name").toString()).endsWith("20-own.yaml:1:7");
-        assertThat(read.placeOf("scope").toString()).endsWith("10-base.yml:1:8");
+        assertThat(read.locationOf("name").toString()).endsWith("20-own.yaml:1:7");
+        assertThat(read.locationOf("scope").toString()).endsWith("10-base.yml:1:8");
     }
 
     private static ConfigurationReader fromCode(Map<String, ?> settings) {
@@ -48,18 +48,18 @@ class LocalSourcesTest {
     }
 
     @Test
-    void anErrorInSettingsFromCodeNamesTheSettingAndNoLine() {
+    void an_error_in_settings_from_code_names_the_setting_and_no_line() {
         LocalConfiguration read =
                 fromCode(Map.of("scope", "demo", "restapi", Map.of("listen", "a:b:c"), "nmae", "x"))
                         .read();
 
         assertThat(read.findings())
                 .anyMatch(finding -> finding.toString().startsWith("settings: restapi.listen: "))
-                .allMatch(finding -> finding.place().equals(Place.of("settings")));
+                .allMatch(finding -> finding.place().equals(SourceLocation.of("settings")));
     }
 
     @Test
-    void aDurationKeepsItsMeaningInAParameterThatCountsMilliseconds() {
+    void a_duration_keeps_its_meaning_in_a_parameter_that_counts_milliseconds() {
         Duration half = Duration.ofSeconds(30);
         var given =
                 fromCode(
@@ -78,7 +78,7 @@ class LocalSourcesTest {
     }
 
     @Test
-    void whatCantBeReadIsOneFinding() throws IOException {
+    void an_unreadable_source_gives_one_finding() throws IOException {
         Path latin =
                 Files.write(
                         directory.resolve("latin.yml"), new byte[] {'a', ':', ' ', (byte) 0xe9});
@@ -98,7 +98,7 @@ class LocalSourcesTest {
 
     /// As /etc/tamada is for everybody but PostgreSQL's user.
     @Test
-    void aFileInAClosedFolderIsNotSaidToBeMissing() throws IOException {
+    void a_file_in_an_inaccessible_directory_is_not_reported_as_missing() throws IOException {
         Path closed = Files.createDirectory(directory.resolve("closed"));
         Path file = Files.writeString(closed.resolve("node.yml"), ShelfConfiguration.COMPLETE);
         Files.setPosixFilePermissions(closed, Set.of());
@@ -113,7 +113,7 @@ class LocalSourcesTest {
     }
 
     @Test
-    void nothingAtAllIsRefused() {
+    void an_empty_configuration_is_refused() {
         ConfigurationReader reader =
                 new ConfigurationReader(
                         null, Map.of(), DcsProviders.visibleTo(getClass().getClassLoader()));
@@ -124,7 +124,7 @@ class LocalSourcesTest {
     }
 
     @Test
-    void filesOfADirectoryShareTheLimits() throws IOException {
+    void files_of_a_directory_share_the_limits() throws IOException {
         String half = ": [&a [" + "x,".repeat(999) + "], " + "*a,".repeat(60) + "]";
         for (String name : new String[] {"a", "b", "c"}) {
             Files.writeString(directory.resolve(name + ".yml"), name + half);
@@ -137,7 +137,7 @@ class LocalSourcesTest {
     }
 
     @Test
-    void codeOverridesTheFileAndAReloadedValueAlsoTheEnvironment() throws IOException {
+    void code_overrides_the_file_and_a_reloaded_value_also_the_environment() throws IOException {
         Path file =
                 Files.writeString(
                         directory.resolve("node.yml"),
@@ -173,7 +173,7 @@ class LocalSourcesTest {
     }
 
     @Test
-    void anObjectOfAnUnknownClassIsRefused() {
+    void an_object_of_an_unknown_class_is_refused() {
         assertThat(fromCode(Map.of("scope", new Object())).given().findings())
                 .singleElement()
                 .asString()

@@ -18,7 +18,7 @@ class RestartSettingsTest {
     }
 
     @Test
-    void whatCountsAfterARestartOnlyStaysAsItWasAndIsNamed() {
+    void a_setting_that_needs_a_restart_keeps_its_value_and_is_reported() {
         LocalConfiguration before = read(ShelfConfiguration.COMPLETE);
         List<String> waiting = new ArrayList<>();
         LocalConfiguration after =
@@ -37,7 +37,7 @@ class RestartSettingsTest {
     }
 
     @Test
-    void whatIsNewOrGoneWaitsAsWell() {
+    void adding_or_removing_such_a_setting_also_needs_a_restart() {
         LocalConfiguration before = read(ShelfConfiguration.COMPLETE);
         List<String> waiting = new ArrayList<>();
         LocalConfiguration after =
@@ -53,7 +53,7 @@ class RestartSettingsTest {
     }
 
     @Test
-    void whatTheStoreTakesOverWhileItRunsDoesNotWait() {
+    void a_reloadable_dcs_setting_needs_no_restart() {
         LocalConfiguration before = read(ShelfConfiguration.COMPLETE);
         List<String> waiting = new ArrayList<>();
         LocalConfiguration changed =
@@ -64,7 +64,7 @@ class RestartSettingsTest {
     }
 
     @Test
-    void nothingWaitsWhenNothingOfThatKindHasChanged() {
+    void no_restart_is_needed_if_only_reloadable_settings_change() {
         LocalConfiguration before = read(ShelfConfiguration.COMPLETE);
         List<String> waiting = new ArrayList<>();
         LocalConfiguration after =

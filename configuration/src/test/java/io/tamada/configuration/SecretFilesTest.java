@@ -42,7 +42,7 @@ class SecretFilesTest {
     }
 
     @Test
-    void eachReadTakesTheFileWithoutOneFinalLineBreak() throws IOException {
+    void each_read_takes_the_file_without_one_final_line_break() throws IOException {
         ConfigurationReader reader = withFileFor("super");
         for (var each :
                 Map.of("010\n", "010", "no\r\n", "no", " a b ", " a b ", "x\n\n", "x\n")
@@ -55,7 +55,7 @@ class SecretFilesTest {
     }
 
     @Test
-    void aVariableNamesTheFileOfABackendsSecret() throws IOException {
+    void a_variable_names_the_file_of_a_backends_secret() throws IOException {
         Files.writeString(secret, "from-file\n");
         LocalConfiguration local =
                 Configurations.read(
@@ -68,7 +68,7 @@ class SecretFilesTest {
     }
 
     @Test
-    void aBackendKeepsItsOwnSettingOfThatName() {
+    void a_backend_keeps_its_own_setting_of_that_name() {
         Catalogue catalogue =
                 new Catalogue(
                         Map.of(
@@ -80,10 +80,10 @@ class SecretFilesTest {
                 ConfigDocument.of(Map.of("vault", Map.of("token_file", secret.toString())));
         Findings findings = new Findings();
 
-        PlacedDocument read =
+        LocatedDocument read =
                 SecretFiles.read(
                         catalogue,
-                        new PlacedDocument(Place.of("node.yml"), given, Map.of()),
+                        new LocatedDocument(SourceLocation.of("node.yml"), given, Map.of()),
                         findings);
 
         assertThat(read.document()).isEqualTo(given);
@@ -92,7 +92,7 @@ class SecretFilesTest {
     }
 
     @Test
-    void aFileWithoutASecretIsRefused() throws IOException {
+    void a_file_without_a_secret_is_refused() throws IOException {
         ConfigurationReader reader = withFileFor("super");
         assertThat(refusal(reader.read()))
                 .contains(SUPERUSER + "_file", "cannot read " + secret + ": no such file");
@@ -104,7 +104,7 @@ class SecretFilesTest {
     }
 
     @Test
-    void bothFormsTogetherAreRefused() throws IOException {
+    void both_forms_together_are_refused() throws IOException {
         Files.writeString(secret, "open-sesame-file");
         LocalConfiguration local =
                 Configurations.read(
@@ -117,7 +117,7 @@ class SecretFilesTest {
     }
 
     @Test
-    void aPathInTheDynamicConfigurationIsNeverOpened() throws IOException {
+    void a_path_in_the_dynamic_configuration_is_never_opened() throws IOException {
         Files.writeString(secret, "open-sesame-file");
         LocalConfiguration local =
                 Configurations.read(
@@ -127,13 +127,13 @@ class SecretFilesTest {
                                 "{authentication: {rewind: {password_file: %s}}}"
                                         .formatted(secret)));
         assertThat(local.findings()).singleElement().asString().contains("ignored");
-        assertThat(List.of(local.document(), local.usable(local.firstDynamic(), new ArrayList<>())))
+        assertThat(List.of(local.document(), local.interpretDynamic(local.initialDynamicConfig(), new ArrayList<>())))
                 .allSatisfy(each ->
                         assertThat(each.root().toString()).doesNotContain("open-sesame-file"));
     }
 
     @Test
-    void aToolNeedsOnlyTheFilesThatItUses() throws IOException {
+    void a_tool_needs_only_the_files_that_it_uses() throws IOException {
         assertThat(withFileFor("super").given().findings()).isEmpty();
         assertThat(withFileFor("rest").given().findings())
                 .singleElement()
@@ -145,7 +145,7 @@ class SecretFilesTest {
     }
 
     @Test
-    void theGeneratorOfMembersGetsThePathAndNotTheSecret() throws IOException {
+    void the_generator_of_members_gets_the_path_and_not_the_secret() throws IOException {
         Files.writeString(secret, "from-file\n");
         assertThat(
                         withFileFor("super")

@@ -28,7 +28,7 @@ class ValidatorTest {
     }
 
     @Test
-    void aCompleteConfigurationHasNoFinding() {
+    void a_complete_configuration_has_no_finding() {
         assertThat(findings(ShelfConfiguration.COMPLETE)).isEmpty();
     }
 
@@ -44,7 +44,7 @@ class ValidatorTest {
                 "host: 10.0.0.9                 | hsot: 10.0.0.9                | host | INVALID",
                 "initdb:                        | intidb:                       | initdb | INVALID"
             })
-    void aMisspeltKeyStopsTheAgentOnlyWhenItIsRequired(
+    void a_misspelt_key_stops_the_agent_only_when_it_is_required(
             String from, String to, String meant, Severity severity) {
         assertThat(findings(changed(from, to)))
                 .anySatisfy(finding -> {
@@ -64,7 +64,7 @@ class ValidatorTest {
                 "'pg,1'",
                 "pg-1234567890-1234567890-1234567890-1234567890-1234567890-123456"
             })
-    void aNameThatIsNeverSynchronousIsNoticed(String name) {
+    void a_name_that_a_synchronous_standby_cannot_have_gets_a_warning(String name) {
         assertThat(findings(changed("name: node1", "name: " + name)))
                 .singleElement()
                 .satisfies(finding -> {
@@ -75,7 +75,7 @@ class ValidatorTest {
     }
 
     @Test
-    void keysOfTheUsersOwnAreOnlyNoticed() {
+    void user_defined_keys_only_get_a_warning() {
         List<Diagnostic> found = findings(ShelfConfiguration.COMPLETE + "my_notes: {a: 1}\n");
 
         assertThat(found).extracting(Diagnostic::severity).containsExactly(Severity.NOTICE);
@@ -83,7 +83,7 @@ class ValidatorTest {
     }
 
     @Test
-    void anUnknownKeyBesideASecretIsNamedUnlessItMayBeAPartOfOne() {
+    void an_unknown_key_beside_a_secret_is_named_unless_it_may_be_a_part_of_one() {
         assertThat(findings(changed("restapi:\n", "restapi:\n  colour: blue\n")))
                 .extracting(Diagnostic::path)
                 .containsExactly("restapi.colour");
@@ -103,7 +103,7 @@ class ValidatorTest {
                 "bootstrap: | '  watchdog: {mode: required}'     | bootstrap.watchdog | watchdog",
                 "''         | 'callbacks: {on_start: /bin/true}' | callbacks          | postgresql.callbacks"
             })
-    void aMisindentedSectionGetsAWarning(String after, String line, String path, String meant) {
+    void a_misindented_section_gets_a_warning(String after, String line, String path, String meant) {
         String yaml =
                 after.isEmpty()
                         ? ShelfConfiguration.COMPLETE + line + "\n"
@@ -119,7 +119,7 @@ class ValidatorTest {
     }
 
     @Test
-    void aMemberThatRequiresClientCertificatesIsWarnedIfItHasNone() {
+    void a_member_that_requires_client_certificates_is_warned_if_it_has_none() {
         String yaml =
                 changed(
                         "restapi:\n",
@@ -136,7 +136,7 @@ class ValidatorTest {
 
     @ParameterizedTest
     @CsvSource({"REPLICATION_PASSWORD, 10", "SUPERUSER_PASSWORD, 13", "REWIND_USERNAME, 10"})
-    void aLoginWithALineBreakIsNamedAndDoesNotPreventAStart(String name, int end) {
+    void a_login_with_a_line_break_is_named_and_does_not_prevent_a_start(String name, int end) {
         String variable = "PATRONI_" + name;
         Map<String, String> environment = Map.of(variable, "sesame" + (char) end);
 
@@ -154,7 +154,7 @@ class ValidatorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PATRONI_SCOPE", "PATRONI_CONFIGURATION"})
-    void aVariableThatWasNotUtf8IsRefused(String variable) {
+    void a_variable_that_was_not_utf8_is_refused(String variable) {
         String garbled = "m" + (char) 0xFFFD + "nchen";
         var reader =
                 new ConfigurationReader(
@@ -169,7 +169,7 @@ class ValidatorTest {
     }
 
     @Test
-    void aVariableOfTheLogThatWasNotUtf8IsIgnored() {
+    void a_variable_of_the_log_that_was_not_utf8_is_ignored() {
         Map<String, String> environment = Map.of("PATRONI_LOG_DATEFORMAT", "%d" + (char) 0xFFFD);
 
         assertThat(
@@ -183,7 +183,7 @@ class ValidatorTest {
     }
 
     @Test
-    void aBinaryValueThatIsNotUtf8IsRefused() {
+    void a_binary_value_that_is_not_utf8_is_refused() {
         assertThat(findings(changed("scope: demo", "scope: !!binary bfxuY2hlbg==")))
                 .singleElement()
                 .asString()
@@ -191,7 +191,7 @@ class ValidatorTest {
     }
 
     @Test
-    void whatTheUserNamesIsKnown() {
+    void the_sections_of_custom_methods_are_known_keys() {
         String yaml =
                 changed(
                         "  parameters:\n",
@@ -202,7 +202,7 @@ class ValidatorTest {
 
     /// Templates leave what isn't used empty.
     @Test
-    void emptyPathsAreAsGoodAsNone() {
+    void an_empty_path_is_treated_as_unset() {
         String yaml =
                 changed("restapi:\n", "restapi:\n  certfile: ''\n  keyfile: ''\n  cafile: ''\n")
                         .replace("  bin_dir:", "  config_dir: ''\n  custom_conf: ''\n  bin_dir:");
@@ -211,7 +211,7 @@ class ValidatorTest {
     }
 
     @Test
-    void parametersAndTagsTakeAnyKey() {
+    void parameters_and_tags_take_any_key() {
         String yaml =
                 changed("shared_buffers: 16MB", "shared_bufers: 16MB")
                         .replace("failover_priority: 2", "datacentre: x");
@@ -228,7 +228,7 @@ class ValidatorTest {
                 "maximum_lag_on_failover: 5             | bootstrap.dcs.maximum_lag_on_failover",
                 "pg_hba: [local all all trust]          | postgresql.pg_hba"
             })
-    void aMisplacedSettingIsNoticedWithItsPlace(String line, String right) {
+    void a_misplaced_setting_gets_a_warning_with_its_correct_location(String line, String right) {
         assertThat(findings(ShelfConfiguration.COMPLETE + line + "\n"))
                 .singleElement()
                 .satisfies(finding -> {
@@ -240,7 +240,7 @@ class ValidatorTest {
     }
 
     @Test
-    void localSettingsInTheDynamicConfigurationAreNoticed() {
+    void local_settings_in_the_dynamic_configuration_get_a_warning() {
         String yaml =
                 changed(
                         "postgresql: {use_pg_rewind: true}",
@@ -262,7 +262,7 @@ class ValidatorTest {
                 "port: 5433               | postgresql.listen determines its value",
                 "cluster_name: other      | scope determines its value"
             })
-    void aParameterThatIsNotAMembersOwnIsNoticed(String parameter, String right) {
+    void a_parameter_that_cannot_be_set_locally_gets_a_warning(String parameter, String right) {
         for (String section : List.of("  parameters:\n", "  parameters_replica:\n")) {
             String yaml =
                     changed(
@@ -290,7 +290,7 @@ class ValidatorTest {
                 "[data-checksums,      | [pwfile: /x, data-checksums,             | option 'pwfile' is reserved by the agent",
                 "ttl: 30               | standby_cluster: {primary_slot_name: x}  | no replication source"
             })
-    void whatWouldNotDoAsWrittenFailsValidation(String from, String to, String text) {
+    void a_setting_that_would_not_work_as_written_fails_validation(String from, String to, String text) {
         assertThat(findings(changed(from, to)))
                 .singleElement()
                 .satisfies(finding -> {
@@ -310,7 +310,7 @@ class ValidatorTest {
                 "host: 10.0.0.9          | wood: plastic             | shelf.wood",
                 "host: 10.0.0.9          | patience: soon            | shelf.patience"
             })
-    void aWrongValueIsRefusedWithWhatIsAllowed(String from, String to, String path) {
+    void a_wrong_value_is_refused_with_what_is_allowed(String from, String to, String path) {
         assertThat(findings(changed(from, to)))
                 .singleElement()
                 .satisfies(finding -> {
@@ -321,7 +321,7 @@ class ValidatorTest {
     }
 
     @Test
-    void aWrongDynamicValueFailsValidationOnly() {
+    void a_wrong_dynamic_value_fails_validation_only() {
         assertThat(findings(changed("ttl: 30", "ttl: abc")))
                 .singleElement()
                 .satisfies(finding -> {
@@ -332,7 +332,7 @@ class ValidatorTest {
     }
 
     @Test
-    void timingsThatDontFitAreNoticed() {
+    void inconsistent_timings_get_a_warning() {
         assertThat(findings(changed("ttl: 30", "ttl: 20")))
                 .singleElement()
                 .satisfies(finding -> {
@@ -342,7 +342,7 @@ class ValidatorTest {
     }
 
     @Test
-    void whatIsMissingIsNamedWithItsVariable() {
+    void a_missing_setting_is_reported_with_its_variable() {
         assertThat(findings("shelf: {host: x}\n"))
                 .extracting(Diagnostic::path)
                 .contains("scope", "name", "restapi.listen", "postgresql.data_dir");
@@ -351,7 +351,7 @@ class ValidatorTest {
     }
 
     @Test
-    void withoutStoreThoseThatThereAreAreListed() {
+    void a_missing_dcs_section_lists_the_available_ones() {
         String yaml = changed("shelf:", "nothing_like_a_store:");
 
         assertThat(findings(yaml))
@@ -362,7 +362,7 @@ class ValidatorTest {
     }
 
     @Test
-    void whatAStoresProviderFindsIsTold() {
+    void the_errors_of_the_dcs_provider_are_reported() {
         assertThat(findings(changed("host: 10.0.0.9", "wood: oak")))
                 .singleElement()
                 .asString()
@@ -370,7 +370,7 @@ class ValidatorTest {
     }
 
     @Test
-    void theReservedNameIsRefused() {
+    void the_reserved_name_is_refused() {
         assertThat(
                         findings(
                                 changed(
@@ -381,7 +381,7 @@ class ValidatorTest {
     }
 
     @Test
-    void aNameWithWhiteSpaceAroundItIsRefused() {
+    void a_name_with_white_space_around_it_is_refused() {
         for (String name : List.of("'node1 '", "' node1'", "\"node1\\n\"")) {
             assertThat(findings(changed("name: node1", "name: " + name)))
                     .extracting(Diagnostic::severity)
@@ -390,7 +390,7 @@ class ValidatorTest {
     }
 
     @Test
-    void secretsAreNeitherShownNorForgotten() {
+    void secrets_are_hidden_in_findings_and_collected_for_redaction() {
         LocalConfiguration read = Configurations.read(directory, ShelfConfiguration.COMPLETE);
 
         assertThat(read.secrets())
@@ -405,7 +405,7 @@ class ValidatorTest {
     }
 
     @Test
-    void anOversizedBootstrapSectionDoesNotPreventAStart() {
+    void an_oversized_bootstrap_section_does_not_prevent_a_start() {
         String own = "    own: [" + "[],".repeat(31_000) + "1]\n";
 
         assertThat(findings(changed("  dcs:\n", "  dcs:\n" + own)))

@@ -12,7 +12,7 @@ import org.yaml.snakeyaml.Yaml;
 class YamlCommentsTest {
 
     @Test
-    void commentsFollowTheirEntries() {
+    void comments_follow_their_entries() {
         String original =
                 """
                 # header
@@ -48,7 +48,7 @@ class YamlCommentsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"one\nkey:\ntwo\n", "a # b", "x\u2028y", "\u0085", "word "})
-    void noCommentChangesAValue(String text) {
+    void no_comment_changes_a_value(String text) {
         Map<String, Object> value = Map.of("a", text.repeat(100), "b", List.of(text), "c", text);
 
         String written = YamlWriter.commented(value, "a: 1 # one\nb: 2 # two\nc: 3 # three\n");
@@ -60,7 +60,7 @@ class YamlCommentsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a: [1 # open", "a: &self {b: *self}"})
-    void anOriginalMayBeAnything(String original) {
+    void any_original_text_is_tolerated(String original) {
         assertThat(YamlWriter.commented(Map.of("a", 1), original)).isEqualTo("a: 1\n");
     }
 }

@@ -14,8 +14,8 @@ class YamlReaderTest {
     private final Findings findings = new Findings();
 
     @Test
-    void plainValuesFollowYaml11() {
-        PlacedDocument read =
+    void plain_values_follow_yaml_11() {
+        LocatedDocument read =
                 YamlReader.mapping(
                         "f",
                         "a: on\nb: no\nc: 0640\nd: 2024-01-31\ne: ~\nf: '5'\ng: 1.5\nh: 12345678901234567890\n",
@@ -33,20 +33,20 @@ class YamlReaderTest {
     }
 
     @Test
-    void placesAreKept() {
-        PlacedDocument read =
+    void places_are_kept() {
+        LocatedDocument read =
                 YamlReader.mapping("f.yml", "a:\n  b: 1\n  c:\n  - x\n  - y: 2\n", findings);
 
-        assertThat(read.placeOf(List.of("a", "b"))).hasToString("f.yml:2:6");
-        assertThat(read.keyOf(List.of("a", "b"))).hasToString("f.yml:2:3");
-        assertThat(read.placeOf(List.of("a", "c", "1", "y"))).hasToString("f.yml:5:8");
-        assertThat(read.placeOf(List.of("a", "missing"))).hasToString("f.yml:1:1");
-        assertThat(read.placeOf(List.of("elsewhere"))).hasToString("f.yml");
+        assertThat(read.locationOf(List.of("a", "b"))).hasToString("f.yml:2:6");
+        assertThat(read.keyLocationOf(List.of("a", "b"))).hasToString("f.yml:2:3");
+        assertThat(read.locationOf(List.of("a", "c", "1", "y"))).hasToString("f.yml:5:8");
+        assertThat(read.locationOf(List.of("a", "missing"))).hasToString("f.yml:1:1");
+        assertThat(read.locationOf(List.of("elsewhere"))).hasToString("f.yml");
     }
 
     @Test
-    void anchorsAndMergesAreResolved() {
-        PlacedDocument read =
+    void anchors_and_merges_are_resolved() {
+        LocatedDocument read =
                 YamlReader.mapping(
                         "f", "base: &b {x: 1, y: 2}\nuse:\n  <<: *b\n  y: 3\n", findings);
 
@@ -55,7 +55,7 @@ class YamlReaderTest {
     }
 
     @Test
-    void aSyntaxErrorHasItsPlace() {
+    void a_syntax_error_has_a_location() {
         YamlReader.mapping("f.yml", "scope: demo\nname: [a, b\nrestapi: 1\n", findings);
 
         assertThat(findings.all())
@@ -82,7 +82,7 @@ class YamlReaderTest {
                 "password: 'hunter2secret\n",
                 "password: [hunter2secret\nx: y\n"
             })
-    void anErrorNeverRepeatsAValue(String yaml) {
+    void an_error_never_repeats_a_value(String yaml) {
         YamlReader.mapping("f.yml", yaml, findings);
 
         assertThat(findings.all())
@@ -102,14 +102,14 @@ class YamlReaderTest {
                 "a: {<<: 5}\n",
                 "a: 1\n---\nb: 2\n"
             })
-    void whatIsNoPlainMappingIsRefused(String yaml) {
+    void a_document_that_is_not_a_plain_mapping_is_refused(String yaml) {
         YamlReader.mapping("f.yml", yaml, findings);
 
-        assertThat(findings.refused()).isTrue();
+        assertThat(findings.isRefused()).isTrue();
     }
 
     @Test
-    void depthAndAliasesAreLimited() {
+    void depth_and_aliases_are_limited() {
         YamlReader.mapping("deep", "a: " + "[".repeat(5000) + "]".repeat(5000), findings);
         StringBuilder bomb = new StringBuilder("a0: &a0 [x, x, x, x, x, x, x, x, x, x]\n");
         for (int i = 1; i < 12; i++) {
@@ -125,7 +125,7 @@ class YamlReaderTest {
     /// Whatever is done to a valid file, interpreted it ends in values or in findings with a place,
     /// never in an exception, and no secret shows.
     @Test
-    void damagedFilesNeverThrow() {
+    void damaged_files_never_throw() {
         Random random = new Random(42);
         String alphabet = "{}[]:,-#&*!|>'\"%@` \n\t?\\<=0aZ~\u0000\u00e9\ud83d";
         for (int round = 0; round < 2000; round++) {
@@ -156,12 +156,12 @@ class YamlReaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"4711e23", "1.0e3", "-.5", "018", "0o17", "1:60", "y"})
-    void whatIsTextToPyYamlIsText(String word) {
+    void a_scalar_that_pyyaml_reads_as_a_string_stays_a_string(String word) {
         assertThat(YamlReader.value("f", word, findings)).isEqualTo(word);
     }
 
     @Test
-    void whatIsWrittenIsReadBackUnchanged() {
+    void what_is_written_is_read_back_unchanged() {
         List<Object> values =
                 List.of(
                         1e20,
@@ -177,7 +177,7 @@ class YamlReaderTest {
     }
 
     @Test
-    void anExceededLimitIsNamed() {
+    void an_exceeded_limit_is_named() {
         String deep = "[".repeat(30) + "%s" + "]".repeat(30);
         String wide = "x".repeat(InputLimits.LINE_MAX / 2);
         YamlReader.mapping(

@@ -27,7 +27,7 @@ public record ConfigSource(Map<String, String> environment, Path home, DcsProvid
                 option != null
                         ? option
                         : HostEnvironment.variable(environment, "PATRONICTL_CONFIG_FILE");
-        Path file = named != null ? Path.of(named) : ownFile();
+        Path file = named != null ? Path.of(named) : defaultFile();
         // An empty path would resolve to the working directory.
         if (named != null && (named.isEmpty() || !Files.isReadable(Path.of(named)))) {
             throw new CtlError(
@@ -42,7 +42,7 @@ public record ConfigSource(Map<String, String> environment, Path home, DcsProvid
     ConfigDocument orMemberFile(ConfigDocument found, @Nullable String option, Path file) {
         if (option != null
                 || HostEnvironment.variable(environment, "PATRONICTL_CONFIG_FILE") != null
-                || ownFile() != null
+                || defaultFile() != null
                 || providers.sections().stream().anyMatch(found.root()::containsKey)
                 || Files.notExists(file)) {
             return found;
@@ -65,7 +65,7 @@ public record ConfigSource(Map<String, String> environment, Path home, DcsProvid
 
     /// The user's default file: that of `tamadactl`, otherwise that of `patronictl`; null if
     /// neither exists.
-    private @Nullable Path ownFile() {
+    private @Nullable Path defaultFile() {
         String xdg = environment.getOrDefault("XDG_CONFIG_HOME", "");
         Path config = xdg.isEmpty() ? home.resolve(".config") : Path.of(xdg);
         Path library = home.resolve("Library").resolve("Application Support");

@@ -32,9 +32,9 @@ public final class Ctl implements AutoCloseable {
             "No cluster name given; pass it as an argument, or set 'scope' in the configuration";
 
     /// The key of the DCS URL in old `patronictl` configuration files.
-    private static final String OLD_STORE_URL = "dcs_api";
+    private static final String OLD_DCS_URL_KEY = "dcs_api";
 
-    private static final String FROM_AGENTS =
+    private static final String DCS_OUTAGE_NOTICE =
             "The DCS is unavailable. This is what the agents report, and the list of members may be outdated.";
 
     private final HostEnvironment host;
@@ -105,20 +105,20 @@ public final class Ctl implements AutoCloseable {
             if (url == null) {
                 url = HostEnvironment.variable(host.environment(), "DCS_URL");
             }
-            if (url == null && document.at(OLD_STORE_URL) instanceof String old) {
+            if (url == null && document.at(OLD_DCS_URL_KEY) instanceof String old) {
                 url = old;
             }
             document =
                     url == null
                             ? source.orMemberFile(document, options.configFile, host.memberFile())
-                            : withStore(document, url);
+                            : withDcs(document, url);
             settings = options.insecure ? document.with("ctl.insecure", true) : document;
         }
         return settings;
     }
 
     /// Returns the configuration with the DCS of this URL in place of any other.
-    public ConfigDocument withStore(ConfigDocument document, String url) {
+    public ConfigDocument withDcs(ConfigDocument document, String url) {
         return DcsUrl.parse(url, DcsUrl.schemes(providers()))
                 .applyTo(document, providers().sections());
     }
@@ -180,7 +180,7 @@ public final class Ctl implements AutoCloseable {
 
     /// Registers a client to be closed, and checks that its cluster exists. The check is skipped
     /// for `patronictl`, which shows a missing cluster as an empty one.
-    private ClusterClient existing(ClusterClient cluster) {
+    private ClusterClient requireExisting(ClusterClient cluster) {
         opened.add(cluster);
         if (exitsStrictly()) {
             cluster.requireCluster();
@@ -207,7 +207,7 @@ public final class Ctl implements AutoCloseable {
     /// Like [#observe], for a cluster that must exist.
     public ClusterClient open(
             @Nullable String name, @Nullable Integer group, Supplier<String> prefix) {
-        return existing(connect(name, group, prefix));
+        return requireExisting(connect(name, group, prefix));
     }
 
     public ClusterClient open(@Nullable String name, @Nullable Integer group) {
@@ -216,13 +216,13 @@ public final class Ctl implements AutoCloseable {
 
     /// Opens all groups, for an operation whose steps are [remarks][#remark].
     public ClusterClient openWithRemarks(@Nullable String name, Supplier<String> prefix) {
-        return existing(client(name, null, text -> remark(prefix.get() + text)).allGroups().open());
+        return requireExisting(client(name, null, text -> remark(prefix.get() + text)).allGroups().open());
     }
 
     /// Opens the given Citus group, or the configured one.
     public ClusterClient openGroup(
             @Nullable String name, @Nullable Integer group, Supplier<String> prefix) {
-        return existing(client(name, group, lines(prefix)).open());
+        return requireExisting(client(name, group, lines(prefix)).open());
     }
 
     public ClusterClient openGroup(@Nullable String name, @Nullable Integer group) {
@@ -244,9 +244,9 @@ public final class Ctl implements AutoCloseable {
         List<ClusterSnapshot> groups = cluster.survey();
         boolean outage = groups.getFirst().outage().isPresent();
         if (outage && forPeople) {
-            remark(FROM_AGENTS);
+            remark(DCS_OUTAGE_NOTICE);
         } else if (outage) {
-            console().printError(FROM_AGENTS);
+            console().printError(DCS_OUTAGE_NOTICE);
         }
         return groups;
     }

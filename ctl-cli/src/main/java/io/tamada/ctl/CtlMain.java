@@ -3,7 +3,7 @@ package io.tamada.ctl;
 import io.tamada.client.ClientException;
 import io.tamada.client.Sleeper;
 import io.tamada.configuration.launch.AdjacentBackends;
-import io.tamada.configuration.launch.NameCache;
+import io.tamada.configuration.launch.DnsCache;
 import io.tamada.configuration.launch.ProcessName;
 import io.tamada.ctl.command.Commands;
 import io.tamada.ctl.terminal.Console;
@@ -46,8 +46,8 @@ public final class CtlMain implements Runnable {
     /// Runs one command and exits with 0 on success, 1 on an error, 2 on invalid usage, 3 if the
     /// request was rejected, or 4 if its result is unknown.
     public static void main(String[] args) {
-        ProcessName.adopt();
-        NameCache.shorten();
+        ProcessName.setFromLauncher();
+        DnsCache.shorten();
         Console console = new TerminalConsole(System.in, System.out, System.err);
         AtomicBoolean finished = new AtomicBoolean();
         Runtime.getRuntime()
@@ -66,7 +66,7 @@ public final class CtlMain implements Runnable {
                         console,
                         System.getenv(),
                         home(System.getenv()),
-                        new SystemTime.Brief(),
+                        new SystemTime.WithoutSuspendTime(),
                         ZoneId.systemDefault(),
                         Sleeper.REAL_TIME,
                         AdjacentBackends.install(),

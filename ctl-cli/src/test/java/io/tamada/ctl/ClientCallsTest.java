@@ -41,12 +41,12 @@ class ClientCallsTest {
     private static final String WORK_MEM = "postgresql.parameters.work_mem";
 
     @TempDir Path home;
-    Bench bench;
+    CtlFixture bench;
     ClusterClient client;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair().reporting();
+        bench = new CtlFixture(home).pair().reporting();
         client = bench.client();
     }
 
@@ -58,7 +58,7 @@ class ClientCallsTest {
 
     /// No time passes here, so only the watch can end a wait.
     @Test
-    void aWaitEndsWhenTheDcsReportsAChange() {
+    void a_wait_ends_when_the_dcs_reports_a_change() {
         bench.api("pg0").answer("PATCH /config", 200, "{}");
         Deque<String> members = new ArrayDeque<>(List.of("members/pg0", "members/pg1"));
         Sleeper untilWoken =
@@ -77,7 +77,7 @@ class ClientCallsTest {
     }
 
     @Test
-    void aDottedKeyIsAPath() {
+    void a_dotted_key_is_a_path() {
         assertThat(
                         client.editConfig(
                                         Map.of(
@@ -104,7 +104,7 @@ class ClientCallsTest {
     }
 
     @Test
-    void aDottedKeyThatWouldBeStoredAsItIsIsRefusedAndCanBeDeleted() {
+    void a_dotted_key_that_would_be_stored_as_it_is_is_refused_and_can_be_deleted() {
         ConfigDocument flat = ConfigDocument.of(Map.of(WORK_MEM, "8MB"));
 
         assertThat(client.editConfig(config -> config.patched(flat)).message())
@@ -124,7 +124,7 @@ class ClientCallsTest {
     }
 
     @Test
-    void aCheckAsksTheMembersAndStoresNothing() {
+    void a_check_asks_the_members_and_stores_nothing() {
         bench.api("pg0").answer("POST /config-check", 200, "{\"rejected\": [\"work_mem: bad\"]}");
 
         ConfigCheck check = client.checkConfig(config -> config.with(WORK_MEM, "lots"));
@@ -135,7 +135,7 @@ class ClientCallsTest {
     }
 
     @Test
-    void aPreparedEditIsNotStoredOverAConcurrentOne() {
+    void a_prepared_edit_is_not_stored_over_a_concurrent_one() {
         Operation<ConfigCheck> edit =
                 client.prepare()
                         .editConfig(config -> config.with("loop_wait", 5), ConfigTrial.NONE);
@@ -146,7 +146,7 @@ class ClientCallsTest {
     }
 
     @Test
-    void aRefusedChangeNamesNoFallback() {
+    void a_refused_edit_does_not_claim_that_a_default_is_used() {
         for (Map<String, ?> patch :
                 List.<Map<String, ?>>of(
                         Map.of("ttl", "soon"),
@@ -165,7 +165,7 @@ class ClientCallsTest {
     }
 
     @Test
-    void resultsDescribeThemselvesWithoutSecrets() {
+    void results_describe_themselves_without_secrets() {
         bench.key(
                 "config", "{\"postgresql\":{\"parameters\":{\"archive_command\":\"put s3cret\"}}}");
         bench.key(
@@ -190,7 +190,7 @@ class ClientCallsTest {
     }
 
     @Test
-    void theRequestsToAMemberCarryTheirConditions() {
+    void the_requests_to_a_member_carry_their_conditions() {
         FakeMembers standby =
                 bench.api("pg1")
                         .answer("POST /restart", 202, "")
@@ -214,7 +214,7 @@ class ClientCallsTest {
     }
 
     @Test
-    void aSwitchoverCarriesItsMaximumGapAndIsRequestedOnce() {
+    void a_switchover_carries_its_maximum_gap_and_is_requested_once() {
         FakeMembers leader = bench.api("pg0").answer("POST /switchover", 200, "done");
         SwitchoverRequest request = SwitchoverRequest.to("pg1");
 
@@ -243,7 +243,7 @@ class ClientCallsTest {
     }
 
     @Test
-    void aClusterIsDemotedToFollowAnArchive() {
+    void a_cluster_is_demoted_to_follow_an_archive() {
         FakeMembers leader = bench.api("pg0").answer("PATCH /config", 200, "{}");
 
         assertThat(
@@ -258,7 +258,7 @@ class ClientCallsTest {
     }
 
     @Test
-    void theVerdictNamesAMemberThatDoesNotRespond() {
+    void the_verdict_names_a_member_that_does_not_respond() {
         bench.api("pg1").close();
 
         assertThat(client.health().reasons())

@@ -43,13 +43,13 @@ class ClientResultsTest {
 
     @TempDir private Path home;
     private final AtomicBoolean dcsDown = new AtomicBoolean();
-    private Bench bench;
+    private CtlFixture bench;
     private ClusterClient client;
 
     @BeforeEach
     void begin() {
         bench =
-                new Bench(
+                new CtlFixture(
                                 home,
                                 _ ->
                                         dcsDown.get()
@@ -78,7 +78,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aRefusalNamesTheParameters() {
+    void a_refusal_names_the_parameters_of_the_java_api() {
         assertThat(client.demoteCluster(new StandbySource(null, null, null, null, null)).message())
                 .isEqualTo("At least host, port or restoreCommand should be specified");
     }
@@ -101,7 +101,7 @@ class ClientResultsTest {
         "503, '', restart status unknown after 9 seconds, UNKNOWN, TIMED_OUT, MAYBE, false",
         "200, '', restarted successfully, DONE, OK, YES, false"
     })
-    void theCodeGivesTheReasonAndOtherwiseTheStatus(
+    void the_reason_comes_from_the_error_code_or_else_from_the_http_status(
             int status,
             String code,
             String body,
@@ -116,7 +116,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void anUnknownResultIsRetriableOnlyIfASecondCallCannotActTwice() {
+    void an_unknown_result_is_retriable_only_if_a_second_call_cannot_act_twice() {
         bench.api("pg0").answer("POST /switchover", 503, "result_unknown", "");
 
         assertThat(client.switchover(SwitchoverRequest.to("pg1")).isRetriable()).isTrue();
@@ -124,7 +124,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aRollingRestartThatStopsHalfWaySaysThatItHasChangedSomething() {
+    void a_rolling_restart_that_stops_half_way_says_that_it_has_changed_something() {
         bench.api("pg1").answer("POST /restart", 200, "");
         bench.api("pg0").answer("POST /restart", 401, "");
         bench.key(
@@ -141,7 +141,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aRollingRestartIsNotToBeRetriedPastAMemberThatHasNotRecovered() {
+    void a_rolling_restart_is_not_to_be_retried_past_a_member_that_has_not_recovered() {
         bench.key(
                 "members/pg1",
                 bench.valueOf("members/pg1")
@@ -164,7 +164,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aFormerLeaderInAnOldSnapshotIsNotTheStateThatWasAskedFor() {
+    void a_switchover_to_the_leader_of_an_old_snapshot_is_not_already_done() {
         ClusterSnapshot old = client.snapshot();
         bench.key("leader", "pg1");
 
@@ -185,7 +185,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aResumeThatTheLeaderHasReceivedMayHaveEndedThePause() {
+    void a_resume_that_the_leader_has_received_may_have_ended_the_pause() {
         bench.key("config", "{\"pause\":true}");
         losesResponse(bench.api("pg0"), "PATCH /config", () -> {});
 
@@ -194,7 +194,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aCancellationThatTheTimeoutCutsShortMayHaveTakenEffect() {
+    void a_cancellation_that_the_timeout_cuts_short_may_have_taken_effect() {
         bench.key(
                 "failover", "{\"leader\":\"pg0\",\"scheduled_at\":\"2030-01-01T00:00:00+00:00\"}");
         losesResponse(
@@ -211,7 +211,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aScheduleThatWasCancelledAndNotReplacedIsAChange() {
+    void a_restart_that_was_cancelled_but_not_rescheduled_is_reported_as_a_change() {
         bench.api("pg1").answer("DELETE /restart", 200, "").answer("POST /restart", 400, "");
         RestartRequest later =
                 RestartRequest.of(
@@ -228,7 +228,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aRollingRestartWaitsUntilTheKeysShowTheReplacementOfASynchronousStandby() {
+    void a_rolling_restart_waits_until_the_keys_show_the_replacement_of_a_synchronous_standby() {
         String standby =
                 bench.valueOf("members/pg1")
                         .replaceFirst("\\{", "{\"tags\":{\"nofailover\":true},");
@@ -256,7 +256,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void theStateThatAlreadyHoldsIsASuccessForEveryOperation() {
+    void every_operation_succeeds_if_the_cluster_is_already_in_the_requested_state() {
         bench.api("pg1").answer("DELETE /restart", 404, "");
 
         assertThat(
@@ -276,7 +276,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aLeaderThatIsAboutToChangeIsNotTheStateThatWasAskedFor() {
+    void a_switchover_to_a_leader_that_is_about_to_change_is_not_already_done() {
         bench.key("failover", "{\"leader\":\"pg0\",\"member\":\"pg1\"}");
 
         assertResult(
@@ -288,14 +288,14 @@ class ClientResultsTest {
     }
 
     @Test
-    void aLeaderWhoseHostIsLostIsNotTheStateThatWasAskedFor() {
+    void a_switchover_to_a_leader_whose_host_is_lost_is_not_already_done() {
         bench.api("pg0").close();
 
         assertResult(client.failover("pg0"), Outcome.REFUSED, Reason.UNREACHABLE, Changed.NO, true);
     }
 
     @Test
-    void onlyTheSameScheduledRestartIsAlreadyDone() {
+    void only_the_same_scheduled_restart_is_already_done() {
         String at = "2030-01-01T00:00:00+00:00";
         bench.key(
                 "members/pg1",
@@ -311,7 +311,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aRepeatedDemotionStillReportsWalThatTheOtherSiteLacks() {
+    void a_repeated_demotion_still_reports_wal_that_the_other_site_lacks() {
         bench.key("members/pg0", bench.valueOf("members/pg0").replace("primary", "standby_leader"));
         bench.key(
                 "config",
@@ -327,7 +327,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aPauseThroughPatroniOutlastsAConcurrentEdit() {
+    void a_pause_through_patroni_is_retried_after_a_concurrent_edit() {
         FakeMembers leader = bench.api("pg0");
         leader.answer("PATCH /config", 409, "")
                 .effect("PATCH /config", () -> leader.answer("PATCH /config", 200, "{}"));
@@ -344,7 +344,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void concurrentEditsOfDifferentKeysAreBothKept() {
+    void concurrent_edits_of_different_keys_are_both_kept() {
         assertThat(
                         raced(
                                         PARAMETERS + "work_mem",
@@ -359,7 +359,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void theLastParameterIsDeletedWhileAnotherIsAdded() {
+    void the_last_parameter_is_deleted_while_another_is_added() {
         Operation<ConfigCheck> deletion =
                 client.prepare()
                         .editConfig(
@@ -373,7 +373,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void concurrentEditsOfOneKeyConflictUnlessTheyAgree() {
+    void concurrent_edits_of_one_key_conflict_unless_they_agree() {
         assertResult(
                 raced("ttl", 50, Map.of("ttl", 40)),
                 Outcome.REFUSED,
@@ -386,7 +386,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void editsThatAreInvalidOnlyTogetherConflict() {
+    void edits_that_are_invalid_only_together_conflict() {
         bench.key("config", "{\"ttl\":60,\"loop_wait\":10,\"retry_timeout\":10}");
 
         assertThat(raced("retry_timeout", 25, Map.of("ttl", 30)).reason())
@@ -395,7 +395,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void theMembersTryAPreparedEditAgainTogetherWithAConcurrentOne() {
+    void the_members_try_a_prepared_edit_again_together_with_a_concurrent_one() {
         Operation<ConfigCheck> edit =
                 client.prepare()
                         .editConfig(
@@ -413,7 +413,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aDurationIsSecondsForTheAgentAndHasAUnitForPostgres() {
+    void a_duration_is_seconds_for_the_agent_and_has_a_unit_for_postgres() {
         assertThat(
                         client.editConfig(
                                         Map.of(
@@ -435,7 +435,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aTimeoutEndsTheWaitAndSaysWhatWasChanged() {
+    void a_timeout_ends_the_wait_and_says_what_was_changed() {
         bench.api("pg0").answer("PATCH /config", 200, "{}");
         long begun = bench.time.nanos();
 
@@ -449,7 +449,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aTrialThatTheTimeoutCutsShortStoresNothing() {
+    void a_trial_that_the_timeout_cuts_short_stores_nothing() {
         bench.api("pg0")
                 .effect("POST /config-check", () -> bench.time.advance(Duration.ofSeconds(5)));
 
@@ -464,7 +464,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void theTimeoutOfTheBuilderBoundsEachCall() {
+    void the_timeout_of_the_builder_bounds_each_call() {
         bench.api("pg0").answer("PATCH /config", 200, "{}");
         long begun = bench.time.nanos();
 
@@ -477,7 +477,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void theTimeBetweenThePlanAndItsStartDoesNotCount() {
+    void the_timeout_excludes_the_time_between_the_plan_and_its_start() {
         bench.api("pg0").answer("PATCH /config", 200, "{}");
         Operation<?> pause = client.withTimeout(Duration.ofSeconds(3)).prepare().pause();
         bench.time.advance(Duration.ofMinutes(1));
@@ -486,7 +486,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aTimeoutAlsoBoundsARead() {
+    void a_timeout_also_bounds_a_read() {
         dcsDown.set(true);
         long begun = bench.time.nanos();
 
@@ -502,7 +502,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void theWaitForHealthOutlastsTheDcsAndEndsWithTheVerdict() {
+    void the_wait_for_health_continues_during_a_dcs_outage_and_reports_the_verdict() {
         bench.api("pg1").close();
         dcsDown.set(true);
         bench.whileWaiting(100, () -> dcsDown.set(false));
@@ -514,7 +514,7 @@ class ClientResultsTest {
     }
 
     @Test
-    void aWatchReportsThatTheDcsIsLostAndBack() throws InterruptedException {
+    void a_watch_reports_that_the_dcs_is_lost_and_back() throws InterruptedException {
         BlockingQueue<String> heard = new LinkedBlockingQueue<>();
         ClusterListener listener =
                 new ClusterListener() {

@@ -30,11 +30,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterCommandsTest {
 
     @TempDir Path home;
-    Bench bench;
+    CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair();
+        bench = new CtlFixture(home).pair();
     }
 
     @AfterEach
@@ -43,7 +43,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void pauseTellsALeaderAndWaitsForAll() {
+    void pause_is_sent_to_the_leader_and_waits_for_all_members() {
         bench.members.answer("PATCH /config", 200, "{}");
         bench.members.effect("PATCH /config", () -> bench.key("config", "{\"pause\":true}"));
         bench.whileWaiting(
@@ -55,7 +55,7 @@ class ClusterCommandsTest {
                                 "{\"api_url\":\"API\",\"state\":\"running\",\"pause\":true}");
                     }
                 });
-        Bench.Ran ran = bench.run("pause --wait");
+        CtlFixture.CommandRun ran = bench.run("pause --wait");
         assertThat(ran.out())
                 .isEqualTo(
                         """
@@ -67,7 +67,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void pauseWaitsForAMemberWhoseCycleOutlastsLoopWait() {
+    void pause_waits_for_a_member_whose_cycle_outlasts_loop_wait() {
         bench.members.answer("PATCH /config", 200, "{}");
         AtomicInteger seconds = new AtomicInteger();
         bench.whileWaiting(
@@ -84,7 +84,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void pauseNamesThoseWhoDidNotNotice() {
+    void pause_names_the_members_that_have_not_applied_it() {
         bench.members.answer("PATCH /config", 200, "{}");
         bench.whileWaiting(
                 40,
@@ -97,7 +97,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void theServersOfAStoreThatIsRunApartAreNotOurs() {
+    void the_server_commands_refuse_an_external_dcs() {
         for (String command : List.of("store-servers", "remove-store-server 10.0.0.3:2222")) {
             assertThat(bench.run(command).err())
                     .startsWith("Error: This DCS is not embedded in the members");
@@ -105,7 +105,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void theServersOfTheStoreAreShown() {
+    void the_servers_of_the_embedded_dcs_are_listed() {
         List<StoreServers.Server> servers =
                 List.of(
                         new StoreServers.Server("a:1", true, true),
@@ -125,7 +125,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void withoutALeaderResumeAsksFirst() {
+    void without_a_leader_resume_asks_first() {
         bench.key("config", "{\"pause\":true}").key("leader", "");
         bench.members.answer("PATCH /config", 200, "{}");
         assertThat(bench.run("resume").err()).contains("the cluster has no leader");
@@ -137,7 +137,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void resumeAlsoAsksWhileTheKeyOfADeadLeaderRemains() {
+    void resume_also_asks_while_the_key_of_a_dead_leader_remains() {
         bench.key("config", "{\"pause\":true}")
                 .key("leader", "dead")
                 .key(
@@ -151,7 +151,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void resumeDeletesTheKey() {
+    void resume_deletes_the_key() {
         assertThat(bench.run("resume").out()).isEqualTo("Cluster is not paused\n");
         bench.key("config", "{\"pause\":true}");
         bench.members.answer("PATCH /config", 200, "{}");
@@ -160,13 +160,13 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void aRefusedPauseFailsWithStrictExit() {
+    void a_refused_pause_fails_with_strict_exit() {
         bench.members.answer("PATCH /config", 413, "too large");
         assertThat(bench.run("--strict-exit pause").code()).isEqualTo(3);
     }
 
     @Test
-    void anUpgradeIsNotFinishedWithoutRoomForTheClone() {
+    void an_upgrade_is_not_finished_without_room_for_the_clone() {
         bench.key(
                 "upgrade",
                 """
@@ -182,7 +182,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void pauseThatIsRefusedOrUnheardSaysSo() {
+    void a_refused_or_unanswered_pause_is_reported() {
         bench.members.answer("PATCH /config", 401, "no auth header received");
         assertThat(bench.run("pause").out())
                 .isEqualTo(
@@ -193,7 +193,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void credentialsAreSentOnlyAfterTheMemberHasIdentifiedItself() {
+    void credentials_are_sent_only_after_the_member_has_identified_itself() {
         bench.environment.put("PATRONI_RESTAPI_USERNAME", "admin");
         bench.environment.put("PATRONI_RESTAPI_PASSWORD", "s3cret");
         bench.members.answer("PATCH /config", 200, "{}");
@@ -210,14 +210,14 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void theConfigurationIsShownSorted() {
+    void the_configuration_is_shown_sorted() {
         Golden.check("show-config", bench.run("show-config").out());
         assertThat(bench.run("show-config nobody").out()).isEmpty();
     }
 
     @Test
-    void editConfigSetsValuesShowsTheDifferenceAndAsks() {
-        Bench.Ran ran =
+    void edit_config_sets_values_shows_the_difference_and_asks() {
+        CtlFixture.CommandRun ran =
                 bench.run(
                         "edit-config -s loop_wait=5 -s postgresql.parameters.my.setting=on -p work_mem=8MB -s ttl=null",
                         "y");
@@ -229,9 +229,9 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void editConfigChangesNothingWithoutConsent() {
+    void edit_config_changes_nothing_without_consent() {
         String before = bench.valueOf("config");
-        Bench.Ran ran = bench.run("edit-config -s loop_wait=5", "");
+        CtlFixture.CommandRun ran = bench.run("edit-config -s loop_wait=5", "");
         assertThat(ran.code()).isEqualTo(1);
         assertThat(bench.run("edit-config -s loop_wait=10").out()).isEqualTo("Not changed\n");
         assertThat(bench.run("edit-config -q -s loop_wait=10").out()).isEmpty();
@@ -239,20 +239,20 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void editConfigDeletesEmptyParents() {
+    void edit_config_deletes_empty_parents() {
         bench.run("edit-config --force -s postgresql.parameters.max_connections=null");
         assertThat(bench.valueOf("config"))
                 .isEqualTo("{\"ttl\":30,\"loop_wait\":10,\"retry_timeout\":10}");
     }
 
     @Test
-    void editConfigWarnsOfWhatMembersWillNotUnderstand() {
+    void edit_config_warns_of_what_members_will_not_understand() {
         assertThat(bench.run("edit-config --force -s maximum_lag_on_failover=lots").err())
                 .startsWith("Warning: maximum_lag_on_failover: lots is not a size");
     }
 
     @Test
-    void editConfigFromStandardInputNeedsForce() {
+    void edit_config_from_standard_input_needs_force() {
         assertThat(bench.run("edit-config --apply -", "ttl: 20", "retry_timeout: null").err())
                 .endsWith("requires --force\n");
         assertThat(
@@ -264,7 +264,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void editConfigReplacesByAFile() throws IOException {
+    void edit_config_replaces_by_a_file() throws IOException {
         Path file =
                 Files.writeString(
                         home.resolve("new.yaml"), "ttl: 20\npause:\npostgresql: {use_slots: on}\n");
@@ -274,7 +274,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void editConfigDoesNotOverwriteWhatOthersChangedMeanwhile() throws IOException {
+    void edit_config_does_not_overwrite_what_others_changed_meanwhile() throws IOException {
         Path editor = script("#!/bin/sh\necho 'ttl: 20' > \"$1\"\n");
         bench.environment.put("EDITOR", editor.toString());
         bench.config("scope: batman\n");
@@ -286,9 +286,9 @@ class ClusterCommandsTest {
                     return StoreNetwork.AT_ONCE;
                 };
         bench.close();
-        bench = new Bench(home, meddling).pair();
+        bench = new CtlFixture(home, meddling).pair();
         bench.environment.put("EDITOR", editor.toString());
-        Bench.Ran ran = bench.run("edit-config", "y");
+        CtlFixture.CommandRun ran = bench.run("edit-config", "y");
         assertThat(ran.err())
                 .contains("Error: Config modification aborted due to concurrent changes (");
         assertThat(ran.code()).isEqualTo(3);
@@ -296,7 +296,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void editConfigUsesTheEditor() throws IOException {
+    void edit_config_uses_the_editor() throws IOException {
         Path editor = script("#!/bin/sh\nsed -i 's/ttl: 30/ttl: 35/' \"$1\"\n");
         bench.environment.put("EDITOR", editor.toString());
         assertThat(bench.run("edit-config", "y").out()).endsWith("Configuration changed\n");
@@ -304,9 +304,9 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void editConfigKeepsATextThatIsNotAMapping() throws IOException {
+    void edit_config_keeps_a_text_that_is_not_a_mapping() throws IOException {
         bench.environment.put("EDITOR", script("#!/bin/sh\necho '- a' > \"$1\"\n").toString());
-        Bench.Ran ran = bench.run("edit-config");
+        CtlFixture.CommandRun ran = bench.run("edit-config");
         assertThat(ran.code()).isEqualTo(1);
         assertThat(ran.err()).contains("not a mapping; expected lines").contains("--replace ");
         Path kept = Path.of(ran.err().strip().replaceAll(".*--replace ", ""));
@@ -315,7 +315,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void editConfigTellsWhenTheEditorFails() throws IOException {
+    void edit_config_reports_a_failure_of_the_editor() throws IOException {
         bench.environment.put("EDITOR", script("#!/bin/sh\nexit 3\n").toString());
         assertThat(bench.run("edit-config").err())
                 .isEqualTo("Error: Editor exited with return code 3\n");
@@ -331,7 +331,7 @@ class ClusterCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"pretty", "json"})
-    void historyIsATable(String format) {
+    void history_is_a_table(String format) {
         bench.key(
                 "history",
                 "[[1,50616136,\"no recovery target specified\",\"2026-11-23T18:03:47.198008+00:00\",\"pg1\"],"
@@ -340,7 +340,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void versionsAreThoseThatMembersTell() {
+    void version_shows_what_the_members_report() {
         bench.members.answer(
                 "GET /patroni",
                 200,
@@ -353,7 +353,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void aDsnIsOfTheLeaderUnlessAskedOtherwise() {
+    void dsn_selects_the_leader_by_default() {
         assertThat(bench.run("dsn").out()).isEqualTo("host=127.0.0.1 port=15430\n");
         assertThat(bench.run("dsn -r replica").out()).isEqualTo("host=127.0.0.1 port=15431\n");
         assertThat(bench.run("dsn -m nobody").err())
@@ -363,7 +363,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void aStandbyThatIsWithheldFromReadsIsChosenOnlyByName() {
+    void a_standby_that_is_withheld_from_reads_is_chosen_only_by_name() {
         String tagged =
                 "{\"conn_url\":\"postgres://127.0.0.1:15431/postgres\",\"state\":\"running\",\"role\":\"replica\","
                         + "\"software\":\"tamada\",\"tags\":{\"noloadbalance\":true}%s}";
@@ -375,7 +375,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void removeNeedsThreeAnswers() {
+    void remove_needs_three_answers() {
         assertThat(bench.run("remove batman", "robin").err())
                 .isEqualTo("Error: Cluster names specified do not match\n");
         assertThat(bench.run("remove batman", "batman", "yes").err())
@@ -388,7 +388,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void demoteClusterWaitsForTheStandbyLeader() {
+    void demote_cluster_waits_for_the_standby_leader() {
         bench.members.answer("PATCH /config", 200, "{}");
         bench.whileWaiting(
                 5,
@@ -398,7 +398,7 @@ class ClusterCommandsTest {
                             "members/pg0",
                             "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"standby_leader\"}");
                 });
-        Bench.Ran ran = bench.run("demote-cluster --host 10.1.0.1 --port 5433", "y");
+        CtlFixture.CommandRun ran = bench.run("demote-cluster --host 10.1.0.1 --port 5433", "y");
         assertThat(ran.out()).contains("Cluster batman is demoted\n").contains("Standby Leader");
         assertThat(bench.members.requests())
                 .containsExactly(
@@ -408,7 +408,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void demoteClusterFailsWhenTheLastWalWasNotArchived() {
+    void demote_cluster_fails_when_the_last_wal_was_not_archived() {
         bench.members.answer("PATCH /config", 200, "{}");
         String member =
                 """
@@ -416,14 +416,14 @@ class ClusterCommandsTest {
                 """;
         bench.whileWaiting(5, () -> bench.key("members/pg0", member));
 
-        Bench.Ran ran = bench.run("demote-cluster --restore-command true --force");
+        CtlFixture.CommandRun ran = bench.run("demote-cluster --restore-command true --force");
 
         assertThat(ran.err()).contains("Error: the shutdown checkpoint was not archived");
         assertThat(ran.code()).isEqualTo(1);
     }
 
     @Test
-    void demoteClusterFailsWhileTheOtherSiteLacksTheLastWal() {
+    void demote_cluster_fails_while_the_other_site_lacks_the_last_wal() {
         bench.members.answer("PATCH /config", 200, "{}");
         bench.whileWaiting(
                 100,
@@ -436,18 +436,18 @@ class ClusterCommandsTest {
                             "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"standby_leader\"}");
                 });
 
-        Bench.Ran ran = bench.run("demote-cluster --host far --force");
+        CtlFixture.CommandRun ran = bench.run("demote-cluster --host far --force");
 
         assertThat(ran.err()).contains("the other site is not known to have the last WAL of pg0");
         assertThat(ran.code()).isEqualTo(1);
     }
 
     @Test
-    void demoteClusterRefusesALeaderWhoseServerIsDown() {
+    void demote_cluster_refuses_a_leader_whose_server_is_down() {
         bench.key(
                 "members/pg0", "{\"api_url\":\"API\",\"state\":\"stopped\",\"role\":\"primary\"}");
 
-        Bench.Ran ran = bench.run("demote-cluster --host far --force");
+        CtlFixture.CommandRun ran = bench.run("demote-cluster --host far --force");
 
         assertThat(ran.err()).contains("pg0 is not running as a primary");
         assertThat(ran.code()).isEqualTo(1);
@@ -455,20 +455,20 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void promoteClusterWaitsNoLongerThanItsBound() {
+    void the_wait_of_promote_cluster_times_out() {
         bench.key(
                 "members/pg0",
                 "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"standby_leader\"}");
         bench.members.answer("PATCH /config", 200, "{}");
         bench.whileWaiting(100_000, () -> {});
-        Bench.Ran ran = bench.run("--strict-exit promote-cluster --force");
+        CtlFixture.CommandRun ran = bench.run("--strict-exit promote-cluster --force");
         assertThat(ran.code()).isEqualTo(4);
         assertThat(bench.members.requests())
                 .containsExactly("PATCH /config {\"standby_cluster\": null}");
     }
 
     @Test
-    void demoteClusterStoresTheApplicationName() {
+    void demote_cluster_stores_the_application_name() {
         String member = "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"standby_leader\"}";
         bench.members.answer("PATCH /config", 200, "{}");
         bench.members.effect("PATCH /config", () -> bench.key("members/pg0", member));
@@ -481,7 +481,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void theClientDemotesAndPromotesACluster() {
+    void the_client_demotes_and_promotes_a_cluster() {
         String member = "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"%s\"}";
 
         try (ClusterClient client = bench.client()) {
@@ -518,14 +518,14 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void demoteClusterNeedsASource() {
+    void demote_cluster_needs_a_source() {
         assertThat(bench.run("demote-cluster").err())
                 .isEqualTo(
                         "Error: At least --host, --port or --restore-command should be specified\n");
     }
 
     @Test
-    void whyTellsTheJournalOfAllMembers() {
+    void why_shows_the_journals_of_all_members() {
         bench.members.answer(
                 "GET /journal?limit=1000",
                 200,
@@ -537,8 +537,8 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void whyWithoutJournalsSaysSo() {
-        Bench.Ran ran = bench.run("--strict-exit why");
+    void why_without_journals_says_so() {
+        CtlFixture.CommandRun ran = bench.run("--strict-exit why");
         assertThat(ran.err()).contains("Warning: no journal from pg0");
         assertThat(ran.code()).isEqualTo(3);
         assertThat(bench.run("why --since often").err())

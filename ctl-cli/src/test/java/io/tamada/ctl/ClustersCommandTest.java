@@ -9,8 +9,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ClustersCommandTest {
 
     @Test
-    void clustersAndCitusGroupsAreListedWithTheirLeaderAndHealth(@TempDir Path home) {
-        try (Bench bench = new Bench(home).pair().reporting()) {
+    void clusters_and_citus_groups_are_listed_with_their_leader_and_health(@TempDir Path home) {
+        try (CtlFixture bench = new CtlFixture(home).pair().reporting()) {
             assertThat(bench.run("clusters -f tsv").out())
                     .matches(
                             "Cluster\tLeader\tMembers\tHealth\n\\w+\tpg0\t2\t(healthy|degraded)\n");

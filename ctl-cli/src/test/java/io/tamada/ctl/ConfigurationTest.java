@@ -43,11 +43,11 @@ class ConfigurationTest {
     private static final List<String> SECTIONS = List.copyOf(SCHEMES.keySet());
 
     @TempDir Path home;
-    Bench bench;
+    CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home);
+        bench = new CtlFixture(home);
     }
 
     @AfterEach
@@ -65,9 +65,9 @@ class ConfigurationTest {
     }
 
     @Test
-    void aNamedFileMustBeThere() {
+    void a_given_configuration_file_must_exist() {
         bench.environment.put("PATRONICTL_CONFIG_FILE", home.resolve("none.yaml").toString());
-        Bench.Ran ran = bench.run("list");
+        CtlFixture.CommandRun ran = bench.run("list");
         assertThat(ran.code()).isEqualTo(1);
         assertThat(ran.err())
                 .isEqualTo(
@@ -76,7 +76,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void ownFilesAreFoundOursFirst() throws IOException {
+    void the_default_file_of_tamadactl_is_preferred_to_that_of_patronictl() throws IOException {
         Path patroni = Files.createDirectories(home.resolve(".config/patroni"));
         Files.writeString(patroni.resolve("patronictl.yaml"), "scope: theirs\n");
         assertThat(read(Map.of()).at("scope")).isEqualTo("theirs");
@@ -87,7 +87,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void whatIsEmptyNamesNoStoreAndNoFile() throws IOException {
+    void empty_variables_are_ignored_and_an_empty_file_name_is_an_error() throws IOException {
         bench.environment.put("DCS_URL", "");
         assertThat(bench.pair().run("list").out()).contains("pg0");
         Path own = Files.createDirectories(home.resolve(".config/tamada"));
@@ -98,7 +98,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aFolderIsReadInTheOrderOfItsNames() throws IOException {
+    void the_files_of_a_directory_are_read_in_name_order() throws IOException {
         Files.writeString(home.resolve("1.yml"), "scope: a\nrestapi: {cafile: x, listen: y}\n");
         Files.writeString(home.resolve("2.yaml"), "scope: b\nrestapi: {cafile: null}\n");
         Files.writeString(home.resolve("3.txt"), "scope: c\n");
@@ -107,7 +107,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aWholeDocumentMayBeAVariable() {
+    void the_whole_configuration_can_come_from_one_variable() {
         assertThat(
                         read(Map.of("PATRONI_CONFIGURATION", "scope: x", "PATRONI_SCOPE", "y"))
                                 .at("scope"))
@@ -115,7 +115,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void variablesHaveTypes() {
+    void variables_have_types() {
         ConfigDocument read =
                 read(
                         Map.of(
@@ -145,7 +145,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void anErrorInTheFileNamesItsPlace() {
+    void an_error_in_the_file_is_reported_with_its_position() {
         bench.config("scope: batman\nmemory: {id: [\n");
         assertThat(bench.run("list").err())
                 .startsWith("Error: HOME/ctl.yaml:3:1: not valid YAML: ");
@@ -156,7 +156,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void theAgentsOwnVariablesAreUnderstood() {
+    void the_agents_own_variables_are_understood() {
         assertThat(
                         read(Map.of(
                                         "PATRONI_SCOPE", "theirs",
@@ -172,7 +172,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aVariableThatCantBeReadIsNamed() {
+    void the_error_names_an_invalid_variable() {
         bench.environment.put("PATRONI_MEMORY_LABELS", "open-sesame][");
         assertThat(bench.run("list").err())
                 .startsWith("Error: environment variable PATRONI_MEMORY_LABELS:")
@@ -180,25 +180,25 @@ class ConfigurationTest {
     }
 
     @Test
-    void withoutAStoreItIsSaidWhatToGive() {
+    void without_a_dcs_the_error_says_how_to_configure_one() {
         bench.environment.remove("PATRONI_MEMORY_ID");
-        Bench.Ran ran = bench.run("list");
+        CtlFixture.CommandRun ran = bench.run("list");
         assertThat(ran.code()).isEqualTo(1);
         assertThat(ran.err())
                 .startsWith("Error: No DCS is configured: pass a configuration file with -c");
     }
 
     @Test
-    void aStoreThatIsNotInstalledIsNamedBesideThoseThatAre() {
+    void the_error_for_a_missing_backend_lists_the_installed_ones() {
         assertThat(bench.run("-d zanzibar://h:1 list").err())
                 .startsWith("Error: Unknown dcs scheme: zanzibar; available schemes: ")
                 .contains("raft");
     }
 
     @Test
-    void aFileIsWrittenFromThreeAnswers() throws IOException {
+    void configure_writes_a_file_from_three_answers() throws IOException {
         Path file = home.resolve("new/ctl.yaml");
-        Bench.Ran ran =
+        CtlFixture.CommandRun ran =
                 bench.run("configure --scope batman", file.toString(), "etcd3://10.0.0.1:2399", "");
         assertThat(ran.out())
                 .isEqualTo(
@@ -217,16 +217,16 @@ class ConfigurationTest {
     }
 
     @Test
-    void anOldFileNamesItsStoreByAUrl() {
+    void an_old_file_can_give_the_dcs_as_a_url() {
         bench.config("scope: batman\ndcs_api: zanzibar://h:1\n");
         assertThat(bench.run("list").err()).startsWith("Error: Unknown dcs scheme: zanzibar;");
     }
 
     @Test
-    void aSilentStoreIsOneLine() {
+    void an_unreachable_dcs_is_a_one_line_error() {
         bench.close();
-        bench = new Bench(home, _ -> new StoreNetwork.Fate.RequestLost());
-        Bench.Ran ran = bench.run("list");
+        bench = new CtlFixture(home, _ -> new StoreNetwork.Fate.RequestLost());
+        CtlFixture.CommandRun ran = bench.run("list");
         assertThat(ran.code()).isEqualTo(1);
         assertThat(ran.err().lines())
                 .singleElement()
@@ -248,7 +248,7 @@ class ConfigurationTest {
                     h:8500/                  | consul    | h:8500         |
                     consul://[::1]:18500/a/b | consul    | [::1]:18500    | /a/b
                     """)
-    void storesHaveUrls(String text, String scheme, String address, String namespace) {
+    void a_dcs_can_be_given_as_a_url(String text, String scheme, String address, String namespace) {
         DcsUrl url = DcsUrl.parse(text, SCHEMES);
         assertThat(url.section()).isEqualTo(scheme);
         assertThat(url.address()).hasToString(address);
@@ -256,7 +256,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aUrlKeepsCredentialsOfItsOwnKindAndDropsOtherStores() {
+    void a_dcs_url_keeps_the_credentials_of_its_backend_and_drops_other_backends() {
         ConfigDocument file =
                 YamlText.parseMapping(
                         "scope: a\netcd3: {hosts: [x], url: y, username: u, password: p}\nconsul: {host: z}\n",
@@ -272,7 +272,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aSchemeNobodyKnowsIsRefused() {
+    void an_unknown_url_scheme_is_refused() {
         assertThatThrownBy(() -> DcsUrl.parse("redis://h", SCHEMES))
                 .hasMessageStartingWith("Unknown dcs scheme: redis; ");
         assertThatThrownBy(() -> DcsUrl.parse("etcd://h:x", SCHEMES))
@@ -290,15 +290,15 @@ class ConfigurationTest {
                     flush                     | Missing required parameter
                     dsn -r king               | Invalid value for option '--role'
                     """)
-    void wrongUsageExitsWith2(String arguments, String problem) {
-        Bench.Ran ran = bench.run(arguments.strip());
+    void wrong_usage_exits_with_2(String arguments, String problem) {
+        CtlFixture.CommandRun ran = bench.run(arguments.strip());
         assertThat(ran.code()).isEqualTo(2);
         assertThat(ran.err()).startsWith("Usage: tamadactl").contains("Try 'tamadactl");
         assertThat(ran.out()).isEmpty();
     }
 
     @Test
-    void helpListsEveryCommand() {
+    void help_lists_every_command() {
         Golden.check("help", bench.run("--help").out());
         assertThat(bench.run(List.of()).code()).isEqualTo(2);
     }
@@ -334,8 +334,8 @@ class ConfigurationTest {
                 "watch",
                 "why"
             })
-    void everyCommandHasHelpWithExamples(String command) {
-        Bench.Ran ran = bench.run(command + " --help");
+    void every_command_has_help_with_examples(String command) {
+        CtlFixture.CommandRun ran = bench.run(command + " --help");
         assertThat(ran.code()).isZero();
         assertThat(ran.out())
                 .startsWith("Usage: tamadactl " + command)
@@ -347,7 +347,7 @@ class ConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"bash", "zsh", "fish"})
-    void completionKnowsEveryCommand(String shell) {
+    void completion_knows_every_command(String shell) {
         String script = bench.run("completion " + shell).out();
         assertThat(script)
                 .contains("switchover")

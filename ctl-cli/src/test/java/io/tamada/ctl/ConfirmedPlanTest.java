@@ -27,11 +27,11 @@ class ConfirmedPlanTest {
             "{\"leader\":\"pg0\",\"scheduled_at\":\"2050-01-01T00:00:00Z\"}";
 
     @TempDir private Path home;
-    private Bench bench;
+    private CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair();
+        bench = new CtlFixture(home).pair();
         bench.key("members/pg2", bench.valueOf("members/pg1").replace("50331744", "50341984"))
                 .reporting();
         bench.api("pg0")
@@ -54,7 +54,7 @@ class ConfirmedPlanTest {
     }
 
     @Test
-    void aFailoverProposesTheCandidateThatLosesLeast() {
+    void a_failover_proposes_the_candidate_that_loses_least() {
         stopLeader();
 
         assertThat(bench.run("failover", "", "y").out())
@@ -68,10 +68,10 @@ class ConfirmedPlanTest {
     }
 
     @Test
-    void aCandidateThatLosesMoreNeedsAnAnswerOfItsOwn() {
+    void a_candidate_that_loses_more_needs_an_extra_confirmation() {
         stopLeader();
 
-        Bench.Ran ran = bench.run("failover --candidate pg1", "y");
+        CtlFixture.CommandRun ran = bench.run("failover --candidate pg1", "y");
         assertThat(ran.err()).contains("Warning: pg1 is not the best candidate");
         assertThat(ran.code()).isEqualTo(1);
         assertThat(bench.api("pg0").commands()).isEmpty();
@@ -80,7 +80,7 @@ class ConfirmedPlanTest {
     }
 
     @Test
-    void scriptsThatForceItOrCallPatronictlGetOnlyAWarning() {
+    void scripts_that_force_it_or_call_patronictl_get_only_a_warning() {
         stopLeader();
 
         assertThat(bench.run("failover --candidate pg1 --force").err()).contains("not the best");
@@ -89,11 +89,11 @@ class ConfirmedPlanTest {
     }
 
     @Test
-    void aPlanWithAFurtherCostIsShownAndConfirmedAgain() {
+    void a_plan_with_a_new_consequence_is_shown_and_confirmed_again() {
         // The request appears after the DCS was read for the first plan.
         bench.api("pg1").effect("GET /patroni", () -> bench.key("failover", SCHEDULED));
 
-        Bench.Ran ran =
+        CtlFixture.CommandRun ran =
                 bench.run("switchover --leader pg0 --candidate pg1 --scheduled now", "y", "n");
 
         assertThat(ran.err()).contains("The cluster has changed meanwhile");
@@ -102,7 +102,7 @@ class ConfirmedPlanTest {
     }
 
     @Test
-    void aScriptForPatronictlIsNotAskedAgain() {
+    void a_script_for_patronictl_is_not_asked_again() {
         bench.api("pg1").effect("GET /patroni", () -> bench.key("failover", SCHEDULED));
 
         bench.asPatronictl().run("switchover --leader pg0 --candidate pg1 --scheduled now", "y");
@@ -111,7 +111,7 @@ class ConfirmedPlanTest {
     }
 
     @Test
-    void aPreparedCloneDoesNotStartIfCommitsWouldBlockMeanwhile() {
+    void a_prepared_clone_does_not_start_if_commits_would_block_meanwhile() {
         synchronous("pg1");
         try (ClusterClient client = bench.client()) {
             var standby = List.of(client.snapshot().members().get(1));
@@ -134,7 +134,7 @@ class ConfirmedPlanTest {
     }
 
     @Test
-    void anEarlierLeaderRefusesAnAsynchronousCandidateForGood() {
+    void an_earlier_release_refuses_an_asynchronous_candidate_as_not_retriable() {
         synchronous("pg1");
         try (ClusterClient client = bench.client()) {
             OperationResult result = client.switchover(SwitchoverRequest.to("pg2"));
@@ -163,7 +163,7 @@ class ConfirmedPlanTest {
     }
 
     @Test
-    void theClientWaitsLongerThanTheMemberForTheNewLeader() {
+    void the_client_waits_longer_than_the_member_for_the_new_leader() {
         OperationResult result =
                 slowSwitchover(() ->
                         bench.key("leader", "pg2")
@@ -176,7 +176,7 @@ class ConfirmedPlanTest {
     }
 
     @Test
-    void aSwitchoverThatIsAbandonedLateSaysWhy() {
+    void a_switchover_that_is_abandoned_late_says_why() {
         bench.api("pg0")
                 .answer(
                         "GET /journal?limit=20",

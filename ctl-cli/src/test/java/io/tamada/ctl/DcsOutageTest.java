@@ -24,11 +24,11 @@ class DcsOutageTest {
             """;
 
     @TempDir private Path home;
-    private Bench bench;
+    private CtlFixture bench;
 
     @BeforeEach
     void start() {
-        bench = new Bench(home, _ -> new StoreNetwork.Fate.RequestLost());
+        bench = new CtlFixture(home, _ -> new StoreNetwork.Fate.RequestLost());
         bench.config(
                 "restapi: {connect_address: '%s'}"
                         .formatted(URI.create(bench.members.url()).getAuthority()));
@@ -54,8 +54,8 @@ class DcsOutageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"list", "why", "doctor"})
-    void aCommandShowsWhatTheAgentsKnowAndStillFails(String command) {
-        Bench.Ran ran = bench.run(command);
+    void a_command_shows_what_the_agents_know_and_still_fails(String command) {
+        CtlFixture.CommandRun ran = bench.run(command);
 
         assertThat(ran.code()).isEqualTo(1);
         assertThat(ran.out())
@@ -69,13 +69,13 @@ class DcsOutageTest {
     }
 
     @Test
-    void theLastLeaderIsNotCalledAReplica() {
+    void the_last_leader_is_not_called_a_replica() {
         assertThat(bench.run("list").out()).containsPattern("pg0 .* Last Leader \\| unknown");
     }
 
     @Test
-    void aFormatForProgramsStaysAsItIs() {
-        Bench.Ran ran = bench.run("list -f json");
+    void machine_readable_output_keeps_its_format() {
+        CtlFixture.CommandRun ran = bench.run("list -f json");
 
         assertThat(ran.code()).isEqualTo(1);
         assertThat((List<?>) Json.parse(ran.out())).hasSize(2);
@@ -83,7 +83,7 @@ class DcsOutageTest {
     }
 
     @Test
-    void theAgentOfAnotherClusterIsNoSource() {
+    void the_agent_of_another_cluster_is_ignored() {
         assertThat(bench.run("list other").out()).isEmpty();
     }
 }

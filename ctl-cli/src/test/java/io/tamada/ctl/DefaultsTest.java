@@ -14,11 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 class DefaultsTest {
 
     @TempDir private Path home;
-    private Bench bench;
+    private CtlFixture bench;
 
     @BeforeEach
     void aPair() {
-        bench = new Bench(home).pair();
+        bench = new CtlFixture(home).pair();
         bench.members.answer("POST /reload", 202, "reload scheduled");
     }
 
@@ -28,7 +28,7 @@ class DefaultsTest {
     }
 
     @Test
-    void theMembersFileIsUsedWhenNothingElseNamesADcs() throws IOException {
+    void the_members_file_is_used_when_nothing_else_names_a_dcs() throws IOException {
         Path file = Files.createDirectory(home.resolve("etc")).resolve("node.yml");
         Files.writeString(file, "{scope: batman, memory: {id: nobody}}");
         assertThat(bench.run("list").out()).contains("pg0");
@@ -42,7 +42,7 @@ class DefaultsTest {
     }
 
     @Test
-    void theClusterNameIsOptional() {
+    void the_cluster_name_is_optional() {
         assertThat(bench.run("reload --force").out()).contains("member pg0", "member pg1");
         assertThat(bench.run("reload pg1 --force").out())
                 .contains("member pg1")
@@ -52,7 +52,7 @@ class DefaultsTest {
     }
 
     @Test
-    void aClusterWinsOverAMemberOfTheSameName() {
+    void a_cluster_wins_over_a_member_of_the_same_name() {
         bench.keyAt(
                 "/service/pg1",
                 "members/other",
@@ -61,7 +61,7 @@ class DefaultsTest {
     }
 
     @Test
-    void aTableFitsTheTerminalAndIsWholeInAPipe() {
+    void a_table_fits_the_terminal_and_is_whole_in_a_pipe() {
         bench.key(
                 "members/a-member-with-a-rather-long-name",
                 "{\"conn_url\":\"postgres://db3.eu-west.example.org:5432/postgres\",\"state\":\"running\",\"role\":\"replica\"}");
@@ -74,7 +74,7 @@ class DefaultsTest {
     }
 
     @Test
-    void aTamadaMemberIsNotCalledPatroni() {
+    void a_tamada_member_is_not_called_patroni() {
         bench.members.answer(
                 "GET /patroni",
                 200,

@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DoctorCommandTest {
 
     @TempDir Path home;
-    private Bench bench;
+    private CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair().reporting();
+        bench = new CtlFixture(home).pair().reporting();
     }
 
     @AfterEach
@@ -27,16 +27,16 @@ class DoctorCommandTest {
     }
 
     @Test
-    void aClusterThatIsWell() {
-        Bench.Ran ran = bench.run("doctor");
+    void a_healthy_cluster_passes_all_checks() {
+        CtlFixture.CommandRun ran = bench.run("doctor");
         Golden.check("doctor-well", ran.out());
         assertThat(ran.code()).isZero();
     }
 
     @Test
-    void warningsAloneEndWith3() {
+    void warnings_alone_exit_with_3() {
         bench.key("config", "{\"pause\":true}");
-        Bench.Ran ran = bench.run("doctor");
+        CtlFixture.CommandRun ran = bench.run("doctor");
         assertThat(ran.out())
                 .contains("warning  cluster: paused")
                 .endsWith("Problems: 0, warnings: 1\n");
@@ -44,15 +44,15 @@ class DoctorCommandTest {
     }
 
     @Test
-    void aStoredKeyThatIsUnknownIsAWarning() {
+    void a_stored_key_that_is_unknown_is_a_warning() {
         bench.key("config", "{\"of_a_later_release\":true}");
-        Bench.Ran ran = bench.run("doctor");
+        CtlFixture.CommandRun ran = bench.run("doctor");
         assertThat(ran.out()).contains("warning  configuration: of_a_later_release: unknown key");
         assertThat(ran.code()).isEqualTo(3);
     }
 
     @Test
-    void everyAlarmOfAMemberEndsWith1() {
+    void every_alarm_of_a_member_exits_with_1() {
         bench.api("pg0")
                 .answer(
                         "GET /health",
@@ -61,13 +61,13 @@ class DoctorCommandTest {
                         {"state":"running","role":"primary","xlog":{"location":50331744},
                          "tamada":{"alarms":[{"code":"x","severity":"warning","message":"a callback failed"}]}}
                         """);
-        Bench.Ran ran = bench.run("doctor");
+        CtlFixture.CommandRun ran = bench.run("doctor");
         assertThat(ran.out()).contains("problem  pg0: a callback failed", "health: degraded");
         assertThat(ran.code()).isEqualTo(1);
     }
 
     @Test
-    void aClusterThatIsIll() {
+    void the_problems_of_an_unhealthy_cluster_are_listed() {
         bench.key("status", "{\"optime\":5368709120,\"slots\":{\"report\":16777216}}")
                 .key("config", "{\"synchronous_mode\":true,\"synchronous_mode_strict\":true}")
                 .key("failover", "{\"member\":\"pg1\"}")
@@ -77,13 +77,13 @@ class DoctorCommandTest {
                                 + "\"state\":\"running\",\"role\":\"replica\",\"xlog_location\":50331744,\"timeline\":7,"
                                 + "\"pending_restart\":true,\"pending_restart_reason\":"
                                 + "{\"max_connections\":{\"old_value\":\"100\",\"new_value\":\"200\"}}}");
-        Bench.Ran ran = bench.reporting().run("doctor");
+        CtlFixture.CommandRun ran = bench.reporting().run("doctor");
         Golden.check("doctor-ill", ran.out());
         assertThat(ran.code()).isEqualTo(1);
     }
 
     @Test
-    void whoDoesNotPublishThatItStreamsIsKnownByItsSource() {
+    void a_standby_is_streaming_if_its_upstream_reports_that() {
         bench.key(
                 "members/pg1",
                 "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\",\"xlog_location\":50331744,\"timeline\":1}");
@@ -99,7 +99,7 @@ class DoctorCommandTest {
     }
 
     @Test
-    void inSynchronousModeOnlyASynchronousStandbyCanTakeOver() {
+    void in_synchronous_mode_only_a_synchronous_standby_can_take_over() {
         bench.key("config", "{\"synchronous_mode\":true}").key("sync", "{\"leader\":\"pg0\"}");
         assertThat(bench.run("doctor").out())
                 .contains(
@@ -112,9 +112,9 @@ class DoctorCommandTest {
     }
 
     @Test
-    void aLeaderThatDoesNotRespondIsUnknown() {
+    void a_leader_that_does_not_respond_is_unknown() {
         bench.api("pg0").answer("GET /health", 502, "Bad Gateway");
-        Bench.Ran ran = bench.run("doctor");
+        CtlFixture.CommandRun ran = bench.run("doctor");
         assertThat(ran.out())
                 .contains("warning  health: unknown. pg0 does not respond to this host")
                 .doesNotContain("pg0 is the leader", "tamadactl failover");
@@ -122,7 +122,7 @@ class DoctorCommandTest {
     }
 
     @Test
-    void aNoteThatIsAlsoAReasonIsPrintedOnce() {
+    void a_note_that_is_also_a_reason_is_printed_once() {
         bench.api("pg0")
                 .answer(
                         "GET /health",
@@ -136,7 +136,7 @@ class DoctorCommandTest {
     }
 
     @Test
-    void aClusterWithoutAnArchiveGetsANote() {
+    void a_cluster_without_an_archive_gets_a_note() {
         bench.api("pg0")
                 .answer(
                         "GET /health",
@@ -145,13 +145,13 @@ class DoctorCommandTest {
                         {"state":"running","role":"primary","xlog":{"location":50331744},
                          "tamada":{"observed":{"archives":false}}}
                         """);
-        Bench.Ran ran = bench.run("doctor");
+        CtlFixture.CommandRun ran = bench.run("doctor");
         assertThat(ran.out()).contains("note     cluster: there is no WAL archive");
         assertThat(ran.code()).isZero();
     }
 
     @Test
-    void membersWithDifferentVersionsOrClocksGetAWarning() {
+    void members_with_different_versions_or_clocks_get_a_warning() {
         String status =
                 """
                 {"state":"running","role":"%s","xlog":{"received_location":50331744},
@@ -169,15 +169,15 @@ class DoctorCommandTest {
     }
 
     @Test
-    void programsGetOneList() {
+    void the_json_output_is_one_list() {
         assertThat(bench.run("doctor --json").out())
                 .startsWith("[{\"level\": \"ok\", \"about\": \"store\"")
                 .hasLineCount(1);
     }
 
     @Test
-    void anUnknownClusterIsAnError() {
-        Bench.Ran ran = bench.run("doctor nobody");
+    void an_unknown_cluster_is_an_error() {
+        CtlFixture.CommandRun ran = bench.run("doctor nobody");
         assertThat(ran.err())
                 .isEqualTo(
                         "Error: Cluster 'nobody' does not exist in the DCS; check the cluster name and the namespace\n");
@@ -186,12 +186,12 @@ class DoctorCommandTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0 bytes", "1023, 1023 bytes", "1024, 1.0 kB", "5368709120, 5.0 GB"})
-    void amountsForPeople(long bytes, String text) {
+    void sizes_are_shown_in_readable_units(long bytes, String text) {
         assertThat(Sizes.text(bytes)).isEqualTo(text);
     }
 
     @Test
-    void aReadOnlyDatabaseIsAWarning() {
+    void a_read_only_database_is_a_warning() {
         bench.api("pg0")
                 .answer(
                         "GET /health",

@@ -34,7 +34,7 @@ class DocumentedCommandsTest {
 
     @Test
     @Tag("slow")
-    void allAreUnderstood() throws IOException {
+    void every_documented_command_line_is_valid() throws IOException {
         List<String> wrong = new ArrayList<>();
         int calls = 0;
         for (Path document : documents()) {
@@ -76,7 +76,7 @@ class DocumentedCommandsTest {
                         .results()
                         .map(DocumentedCommandsTest::word)
                         .toArray(String[]::new);
-        try (Bench bench = new Bench(home)) {
+        try (CtlFixture bench = new CtlFixture(home)) {
             CommandLine line =
                     CtlMain.commandLine(new CtlMain(), new Ctl(bench.host(), new GlobalOptions()));
             Object _ = line.parseArgs(words);

@@ -18,12 +18,12 @@ class EditConfigCheckTest {
             """;
 
     @TempDir Path home;
-    Bench bench;
+    CtlFixture bench;
     String stored;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair().reporting();
+        bench = new CtlFixture(home).pair().reporting();
         bench.api("pg0").answer("POST /config-check", 200, REJECTS);
         bench.api("pg1").answer("POST /config-check", 501, "Unsupported method");
         stored = bench.valueOf("config");
@@ -35,8 +35,8 @@ class EditConfigCheckTest {
     }
 
     @Test
-    void aCheckReportsEachMemberAndChangesNothing() {
-        Bench.Ran ran =
+    void a_check_reports_each_member_and_changes_nothing() {
+        CtlFixture.CommandRun ran =
                 bench.run(
                         "edit-config batman -p work_mem=lots -p max_connections=200 -s synchronus_mode=true --check");
 
@@ -61,12 +61,12 @@ class EditConfigCheckTest {
     }
 
     @Test
-    void anEditShowsTheFindingsBeforeItAsksAndForceStoresEverything() {
-        Bench.Ran asked = bench.run("edit-config batman -p work_mem=lots", "n");
+    void an_edit_shows_the_findings_before_it_asks_and_force_stores_everything() {
+        CtlFixture.CommandRun asked = bench.run("edit-config batman -p work_mem=lots", "n");
         assertThat(asked.err()).contains("Warning: pg0: postgresql.parameters.work_mem: bad");
         assertThat(bench.valueOf("config")).isEqualTo(stored);
 
-        Bench.Ran forced =
+        CtlFixture.CommandRun forced =
                 bench.run("edit-config batman -p work_mem=lots -s synchronus_mode=true --force");
         assertThat(forced.code()).isZero();
         assertThat(forced.err()).contains("did you mean");
@@ -74,7 +74,7 @@ class EditConfigCheckTest {
     }
 
     @Test
-    void anUndoNeedsAHistoryAndNeverDemotesTheCluster() {
+    void an_undo_needs_a_history_and_never_demotes_the_cluster() {
         assertThat(bench.run("edit-config batman --undo --force").err())
                 .contains("No member has returned a history");
 
@@ -94,7 +94,7 @@ class EditConfigCheckTest {
     }
 
     @Test
-    void anUndoAsksForTheSecretsThatHaveChangedAndNeverStoresAMask() {
+    void an_undo_asks_for_the_secrets_that_have_changed_and_never_stores_a_mask() {
         bench.api("pg0")
                 .answer(
                         "GET /config-history",
@@ -111,7 +111,7 @@ class EditConfigCheckTest {
                 .contains("no secret was given");
         assertThat(bench.valueOf("config")).isEqualTo(stored);
 
-        Bench.Ran asked = bench.run("edit-config batman --undo", "hunter", "falcon", "y");
+        CtlFixture.CommandRun asked = bench.run("edit-config batman --undo", "hunter", "falcon", "y");
 
         assertThat(asked.out()).contains("replaces in tool").doesNotContain("hunter");
         assertThat(bench.valueOf("config")).contains("--password hunter s3://me:falcon@host");

@@ -21,11 +21,11 @@ class EditPlanTest {
             "{\"rejected\": [], \"overridden\": [\"postgresql.pg_hba\"]}";
 
     @TempDir private Path home;
-    private Bench bench;
+    private CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair().reporting();
+        bench = new CtlFixture(home).pair().reporting();
         bench.api("pg0").answer(CHECK, 200, "{\"rejected\": []}");
         bench.api("pg1").answer(CHECK, 200, "{\"rejected\": []}");
     }
@@ -43,10 +43,10 @@ class EditPlanTest {
         "parameters.work_mem, postgresql.parameters.work_mem",
         "postgresql.restore_command, postgresql.recovery_conf.restore_command"
     })
-    void aParameterAtTheWrongLevelIsRefusedWithItsPath(String wrong, String right) {
+    void a_parameter_at_the_wrong_level_is_refused_with_its_path(String wrong, String right) {
         String stored = bench.valueOf("config");
 
-        Bench.Ran ran = bench.run("edit-config --force -s " + wrong + "=64");
+        CtlFixture.CommandRun ran = bench.run("edit-config --force -s " + wrong + "=64");
 
         assertThat(ran.code()).isEqualTo(1);
         assertThat(ran.err()).contains(wrong + ": ", "set " + right);
@@ -59,7 +59,7 @@ class EditPlanTest {
     }
 
     @Test
-    void aKeyOfTheUserAndOneThatIsAlreadyStoredAreNotRefused() {
+    void a_key_of_the_user_and_one_that_is_already_stored_are_not_refused() {
         bench.key("config", "{\"work_mem\": 1, \"ttl\": \"soon\"}");
 
         try (ClusterClient client = bench.client()) {
@@ -71,8 +71,8 @@ class EditPlanTest {
     }
 
     @Test
-    void patronictlStoresAParameterAtTheWrongLevelWithAWarning() {
-        Bench.Ran ran = bench.asPatronictl().run("edit-config --force -s work_mem=64");
+    void patronictl_stores_a_parameter_at_the_wrong_level_with_a_warning() {
+        CtlFixture.CommandRun ran = bench.asPatronictl().run("edit-config --force -s work_mem=64");
 
         assertThat(ran.code()).isZero();
         assertThat(ran.err()).contains("postgresql.parameters.work_mem");
@@ -87,7 +87,7 @@ class EditPlanTest {
         "-p synchronous_commit=remote_apply, false",
         "-s synchronous_mode=quorum, false"
     })
-    void anEditThatEndsSynchronousReplicationSaysSo(String edit, boolean ends) {
+    void an_edit_that_ends_synchronous_replication_says_so(String edit, boolean ends) {
         bench.key("config", "{\"ttl\": 30, \"synchronous_mode\": true}");
 
         assertThat(bench.run("edit-config " + edit, "n").err().contains("commits can then be lost"))
@@ -95,7 +95,7 @@ class EditPlanTest {
     }
 
     @Test
-    void aCheckNamesTheSettingsThatAMemberOverrides() {
+    void a_check_names_the_settings_that_a_member_overrides() {
         bench.api("pg1").answer(CHECK, 200, OVERRIDES);
 
         assertThat(bench.run("edit-config -s postgresql.pg_hba=[ban] --check").out())
@@ -104,11 +104,11 @@ class EditPlanTest {
     }
 
     @Test
-    void theUserIsAskedAgainIfAMemberBeginsToOverrideTheEdit() {
+    void the_user_is_asked_again_if_a_member_begins_to_override_the_edit() {
         FakeMembers standby = bench.api("pg1");
         standby.effect(CHECK, () -> standby.answer(CHECK, 200, OVERRIDES));
 
-        Bench.Ran ran = bench.run("edit-config -s postgresql.pg_hba=[ban]", "y", "n");
+        CtlFixture.CommandRun ran = bench.run("edit-config -s postgresql.pg_hba=[ban]", "y", "n");
 
         assertThat(ran.out()).contains("The cluster has changed meanwhile");
         assertThat(ran.err()).contains("Warning: pg1: postgresql.pg_hba", "Aborted");

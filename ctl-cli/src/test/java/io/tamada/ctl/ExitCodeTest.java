@@ -16,11 +16,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `tamadactl` exits with 0 only if the command has had its effect.
 class ExitCodeTest {
     @TempDir private Path home;
-    private Bench bench;
+    private CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair();
+        bench = new CtlFixture(home).pair();
     }
 
     @AfterEach
@@ -41,7 +41,7 @@ class ExitCodeTest {
         "query -m pg9 -c 1 --format csv, 1",
         "show-config robin, 1"
     })
-    void aCommandWithoutEffectFailsExceptAsPatronictl(String command, int code) {
+    void a_command_without_effect_fails_except_as_patronictl(String command, int code) {
         bench.members.answer("GET /patroni", 500, "");
         assertThat(bench.run(command).code()).isEqualTo(code);
         assertThat(bench.asPatronictl().run(command).code()).isZero();
@@ -50,14 +50,14 @@ class ExitCodeTest {
 
     @ParameterizedTest
     @CsvSource({"edit-config -s ttl=40, n", "edit-config --apply -, ttl: 40"})
-    void anUnconfirmedEditFails(String command, String input) {
+    void an_unconfirmed_edit_fails(String command, String input) {
         assertThat(bench.run(command, input).code()).isEqualTo(1);
         assertThat(bench.asPatronictl().run(command, input).code()).isZero();
         assertThat(bench.valueOf("config")).doesNotContain("40");
     }
 
     @Test
-    void aSwitchoverToAnotherMemberThanTheCandidateFails() {
+    void a_switchover_to_another_member_than_the_candidate_fails() {
         bench.members
                 .answer("POST /switchover", 200, "Switched over")
                 .effect("POST /switchover", () -> bench.key("leader", "pg2"));
@@ -66,7 +66,7 @@ class ExitCodeTest {
 
     @ParameterizedTest
     @CsvSource({"pg1, 0", "pg0, 3"})
-    void aRequestThroughTheDcsEndsWithItsResult(String leader, int code) {
+    void a_request_through_the_dcs_ends_with_its_result(String leader, int code) {
         bench.members.close();
         String serving = "{\"state\":\"running\",\"role\":\"primary\"}";
         bench.whileWaiting(
@@ -79,7 +79,7 @@ class ExitCodeTest {
     }
 
     @Test
-    void aRequestThatNobodyTakesFromTheDcsHasAnUnknownResult() {
+    void a_request_that_nobody_takes_from_the_dcs_has_an_unknown_result() {
         bench.members.close();
         assertThat(bench.run("switchover --force").code()).isEqualTo(4);
     }
@@ -87,7 +87,7 @@ class ExitCodeTest {
     /// The leader `pg9` has no member key, so it cannot be asked.
     @ParameterizedTest
     @ValueSource(strings = {"", "pg9"})
-    void aResumeWithoutALeaderNeedsConsentAlsoWithoutATerminal(String leader) {
+    void a_resume_without_a_leader_needs_consent_also_without_a_terminal(String leader) {
         bench.key("config", "{\"pause\":true}").key("leader", leader);
         bench.members.answer("PATCH /config", 200, "{}");
         assertThat(bench.run("resume").code()).isEqualTo(1);
@@ -107,7 +107,7 @@ class ExitCodeTest {
         "restart failed, 3",
         "restart status unknown after 9 seconds, 4"
     })
-    void aMemberThatHasTheVersionNeedsNoRestart(String response, int code) {
+    void a_member_that_has_the_version_needs_no_restart(String response, int code) {
         bench.reporting().api("pg1").answer("POST /restart", 503, response);
         assertThat(bench.run("restart batman pg1 --force --pg-version 15.18").code())
                 .isEqualTo(code);
@@ -120,9 +120,9 @@ class ExitCodeTest {
         "failover --force --candidate pg0, Member pg0 is already the leader of cluster batman",
         "promote-cluster --force, Cluster is already in the required state"
     })
-    void theStateThatAlreadyHoldsIsASuccessExceptAsPatronictl(String command, String message) {
-        Bench.Ran own = bench.reporting().run(command);
-        Bench.Ran compatible = bench.asPatronictl().run(command);
+    void a_request_for_the_current_state_succeeds_except_as_patronictl(String command, String message) {
+        CtlFixture.CommandRun own = bench.reporting().run(command);
+        CtlFixture.CommandRun compatible = bench.asPatronictl().run(command);
 
         assertThat(own.code()).isZero();
         assertThat(own.out()).endsWith(message + "\n");
@@ -133,7 +133,7 @@ class ExitCodeTest {
 
     @ParameterizedTest
     @CsvSource({"401, 3", "504, 4", "400, 1"})
-    void theReasonOfAnErrorDecidesItsCodeExceptAsPatronictl(int status, int code) {
+    void the_reason_of_an_error_decides_its_code_except_as_patronictl(int status, int code) {
         bench.members.answer("PATCH /config", status, "no");
         String command = "demote-cluster --force --host elsewhere";
 

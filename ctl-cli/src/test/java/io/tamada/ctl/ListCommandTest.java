@@ -22,11 +22,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ListCommandTest {
 
     @TempDir Path home;
-    Bench bench;
+    CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home);
+        bench = new CtlFixture(home);
     }
 
     @AfterEach
@@ -64,8 +64,8 @@ class ListCommandTest {
     }
 
     @Test
-    void aTableIsDrawnLikeThat() {
-        Bench.Ran ran = bench.pair().reporting().run("list");
+    void the_member_table_has_the_expected_layout() {
+        CtlFixture.CommandRun ran = bench.pair().reporting().run("list");
         assertThat(ran.code()).isZero();
         assertThat(ran.err()).isEmpty();
         Golden.check("list-pair", ran.out());
@@ -73,13 +73,13 @@ class ListCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"pretty", "tsv", "json", "yaml", "yml"})
-    void everyFormatShowsEverything(String format) {
+    void every_format_shows_everything(String format) {
         crowd();
         Golden.check("list-crowd-" + format, bench.run("list batman -f " + format).out());
     }
 
     @Test
-    void howFarALongTaskIsStandsBelowTheTable() {
+    void the_progress_of_a_long_task_is_shown_below_the_table() {
         bench.pair()
                 .key(
                         "members/pg1",
@@ -90,7 +90,7 @@ class ListCommandTest {
     }
 
     @Test
-    void anAlarmOfAMemberIsToldBelowTheTableAndByWhy() {
+    void the_alarm_of_a_member_is_shown_below_the_table_and_by_why() {
         bench.pair()
                 .key(
                         "members/pg1",
@@ -102,7 +102,7 @@ class ListCommandTest {
     }
 
     @Test
-    void aMissingMemberHasARowExceptInTheFormatsForPrograms() {
+    void a_missing_member_has_a_row_except_in_machine_readable_formats() {
         bench.pair()
                 .reporting()
                 .key("status", "{\"optime\":50331744,\"retain_slots\":[\"pg0\",\"pg1\",\"pg2\"]}");
@@ -114,7 +114,7 @@ class ListCommandTest {
     }
 
     @Test
-    void aCauseAndItsConsequencesEndWithTheirCodes() {
+    void a_cause_and_its_consequences_end_with_their_codes() {
         bench.pair();
         for (String command : new String[] {"list", "topology"}) {
             assertThat(bench.run(command).out())
@@ -124,7 +124,7 @@ class ListCommandTest {
     }
 
     @Test
-    void withoutTheVerdictAMembersLineHasEachOfItsCodesOnce() {
+    void without_the_verdict_a_members_line_has_each_of_its_codes_once() {
         bench.pair()
                 .config("scope: batman\nctl: {certfile: " + home.resolve("none.pem") + "}\n")
                 .key(
@@ -140,21 +140,21 @@ class ListCommandTest {
     }
 
     @Test
-    void patronictlHasTheCodesOnlyOnStandardError() {
-        Bench.Ran ran = bench.pair().asPatronictl().onTerminal().run("list");
+    void patronictl_has_the_codes_only_on_standard_error() {
+        CtlFixture.CommandRun ran = bench.pair().asPatronictl().onTerminal().run("list");
         assertThat(ran.out()).endsWith("+\n");
         assertThat(ran.err()).contains(" [member_down]\n");
     }
 
     @Test
-    void formatsForProgramsAskNoMember() {
+    void machine_readable_formats_contact_no_member() {
         bench.pair().run("list -f json");
         assertThat(bench.members.requests()).isEmpty();
     }
 
     @Test
-    void anUnusableCertificateCostsOnlyTheVerdict() {
-        Bench.Ran ran =
+    void with_an_unusable_certificate_the_table_is_shown_without_the_verdict() {
+        CtlFixture.CommandRun ran =
                 bench.pair()
                         .config(
                                 "scope: batman\nctl: {certfile: "
@@ -167,18 +167,18 @@ class ListCommandTest {
     }
 
     @Test
-    void extendedShowsEmptyColumnsToo() {
+    void extended_shows_empty_columns_too() {
         Golden.check("list-extended", bench.pair().reporting().run("list -e").out());
     }
 
     @Test
-    void topologyIsATree() {
+    void topology_is_a_tree() {
         crowd();
         Golden.check("topology-crowd", bench.run("topology").out());
     }
 
     @Test
-    void topologyWithoutALeaderHasAnInvisibleRootAndLosesNobody() {
+    void topology_without_a_leader_lists_all_members() {
         bench.key("initialize", "")
                 .key(
                         "members/a",
@@ -191,14 +191,14 @@ class ListCommandTest {
     }
 
     @Test
-    void anUnknownClusterIsAnEmptyTable() {
-        Bench.Ran ran = bench.pair().run("list nobody");
+    void an_unknown_cluster_is_an_empty_table() {
+        CtlFixture.CommandRun ran = bench.pair().run("list nobody");
         assertThat(ran.code()).isZero();
         Golden.check("list-unknown", ran.out());
     }
 
     @Test
-    void severalClustersFollowOneAnother() {
+    void several_clusters_follow_one_another() {
         bench.pair().keyAt("/service/robin", "initialize", "1234567890");
         assertThat(bench.run("list robin batman -t").out())
                 .startsWith("2026-11-23 18:00:00\n+ Cluster: robin (1234567890) ")
@@ -206,23 +206,23 @@ class ListCommandTest {
     }
 
     @Test
-    void withoutAnyClusterOnlyPatronictlSucceeds() {
+    void without_any_cluster_only_patronictl_succeeds() {
         bench.environment.remove("PATRONI_SCOPE");
         assertThat(bench.run("list").code()).isEqualTo(1);
-        Bench.Ran ran = bench.asPatronictl().run("list");
+        CtlFixture.CommandRun ran = bench.asPatronictl().run("list");
         assertThat(ran.code()).isZero();
         assertThat(ran.out()).isEmpty();
         assertThat(ran.err()).startsWith("Warning: No cluster name given");
     }
 
     @Test
-    void aStandbyClusterHasAStandbyLeader() {
+    void a_standby_cluster_has_a_standby_leader() {
         bench.pair().key("config", "{\"standby_cluster\":{\"host\":\"10.1.0.1\"}}");
         assertThat(bench.run("list").out()).contains("| Standby Leader |");
     }
 
     @Test
-    void quorumStandbysAreNamedSo() {
+    void quorum_standbys_are_named_so() {
         bench.pair()
                 .key("config", "{\"synchronous_mode\":\"quorum\"}")
                 .key("sync", "{\"leader\":\"pg0\",\"quorum\":0,\"sync_standby\":\"PG1\"}");
@@ -235,7 +235,7 @@ class ListCommandTest {
                 "\"role\":\"promoted\"",
                 "\"role\":\"replica\",\"software\":\"tamada 0.7.0\""
             })
-    void aLeaderInRecoveryIsPromotedAndMatchesOnlyTheRoleLeader(String fields) {
+    void a_leader_in_recovery_is_promoted_and_matches_only_the_role_leader(String fields) {
         bench.pair()
                 .key(
                         "members/pg0",
@@ -253,14 +253,14 @@ class ListCommandTest {
     }
 
     @Test
-    void watchingRepeatsUntilTheOperatorLeaves() {
-        Bench.Ran ran = bench.pair().whileWaiting(2, () -> {}).run("list -w 0.5 -f tsv");
+    void the_watch_option_repeats_until_it_is_interrupted() {
+        CtlFixture.CommandRun ran = bench.pair().whileWaiting(2, () -> {}).run("list -w 0.5 -f tsv");
         assertThat(ran.out().lines().filter(l -> l.startsWith("Cluster\t"))).hasSize(3);
-        assertThat(bench.time.wall()).isEqualTo(Bench.NOW.plusMillis(1500));
+        assertThat(bench.time.wall()).isEqualTo(CtlFixture.NOW.plusMillis(1500));
     }
 
     @Test
-    void groupsOfCitusAreShownTogether() {
+    void groups_of_citus_are_shown_together() {
         bench.config("scope: batman\ncitus: {group: 0, database: app}\n");
         bench.keyAt("/service/batman/0", "initialize", "7711428675501749787")
                 .keyAt("/service/batman/0", "config", "{\"pause\":true}")
@@ -278,7 +278,7 @@ class ListCommandTest {
     }
 
     @Test
-    void aRetiredGroupHidesNoneAfterIt() {
+    void citus_groups_after_a_removed_group_are_still_listed() {
         bench.config("scope: batman\ncitus: {group: 0, database: app}\n");
         bench.keyAt("/service/batman/0", "initialize", "7711428675501749787")
                 .keyAt("/service/batman/11", "members/w0", "{\"state\":\"running\"}")
@@ -288,7 +288,7 @@ class ListCommandTest {
 
     /// As in `list -W | head`.
     @Test
-    void repetitionsEndWithTheirReader() {
+    void the_watch_option_stops_when_standard_output_is_closed() {
         int[] rounds = {0};
         HostEnvironment host = bench.pair().whileWaiting(50, () -> rounds[0]++).host();
         OutputStream closed =

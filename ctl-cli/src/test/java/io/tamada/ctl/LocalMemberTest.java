@@ -14,13 +14,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// gateway.
 class LocalMemberTest {
     @TempDir private Path home;
-    private Bench bench;
+    private CtlFixture bench;
     private FakeMembers published;
     private FakeMembers listening;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair();
+        bench = new CtlFixture(home).pair();
         published = bench.api("published").answer("POST /restart", 403, "Access is denied");
         listening = bench.api("listening").answer("POST /restart", 200, "restarted successfully");
         bench.key(
@@ -44,7 +44,7 @@ class LocalMemberTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0", "*", "", "[::]", "127.0.0.1"})
-    void aCommandForTheOwnMemberGoesToItsListenAddress(String host) {
+    void a_command_for_the_local_member_goes_to_its_listen_address(String host) {
         listening.confirming();
         configure(host, "");
 
@@ -53,7 +53,7 @@ class LocalMemberTest {
     }
 
     @Test
-    void aServerThatDoesNotConfirmTheRecipientGetsNoCommand() {
+    void a_server_that_does_not_confirm_the_recipient_gets_no_command() {
         configure("0.0.0.0", "");
 
         assertThat(bench.run("restart batman pg1 --force").code()).isEqualTo(3);
@@ -63,7 +63,7 @@ class LocalMemberTest {
 
     @ParameterizedTest
     @ValueSource(strings = {", auth: 'u:p'", ", allowlist: [10.0.0.1]"})
-    void withAccessRulesThePublishedAddressIsUsed(String rules) {
+    void with_access_rules_the_published_address_is_used(String rules) {
         listening.confirming();
         configure("0.0.0.0", rules);
 
@@ -72,7 +72,7 @@ class LocalMemberTest {
     }
 
     @Test
-    void theOwnMemberExecutesWhatConcernsTheClusterIfTheLeaderDeniesIt() {
+    void the_local_member_gets_a_cluster_wide_command_that_the_leader_denies() {
         bench.members
                 .answer("PATCH /config", 403, "Access is denied")
                 .answer("POST /restart", 403, "Access is denied");

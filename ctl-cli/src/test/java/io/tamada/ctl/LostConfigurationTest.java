@@ -12,8 +12,8 @@ class LostConfigurationTest {
     private static final String STOPPED = "{\"api_url\":\"API\",\"state\":\"stopped\"%s}";
 
     @Test
-    void aPauseThatTheMembersRememberIsShownAndEnded(@TempDir Path home) {
-        try (Bench bench = new Bench(home)) {
+    void a_pause_that_the_members_remember_is_shown_and_ended(@TempDir Path home) {
+        try (CtlFixture bench = new CtlFixture(home)) {
             // The first member has no data, and so no copy.
             bench.key("initialize", "7711428675501749787")
                     .key("members/pg0", STOPPED.formatted(""))
@@ -29,8 +29,8 @@ class LostConfigurationTest {
     }
 
     @Test
-    void aMemberOfAnEarlierReleaseIsPassedOver(@TempDir Path home) {
-        try (Bench bench = new Bench(home)) {
+    void a_member_of_an_earlier_release_is_skipped(@TempDir Path home) {
+        try (CtlFixture bench = new CtlFixture(home)) {
             bench.key("initialize", "7711428675501749787")
                     .key("members/pg0", STOPPED.formatted(",\"pause\":true"))
                     .key("members/pg1", STOPPED.formatted(",\"pause\":true"))

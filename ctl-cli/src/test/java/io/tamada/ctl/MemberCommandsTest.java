@@ -18,11 +18,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MemberCommandsTest {
 
     @TempDir Path home;
-    Bench bench;
+    CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair();
+        bench = new CtlFixture(home).pair();
         bench.members.answer("POST /restart", 200, "restarted successfully");
         bench.members.answer("POST /reload", 202, "reload scheduled");
         bench.members.answer("POST /reinitialize", 200, "reinitialize started");
@@ -34,14 +34,14 @@ class MemberCommandsTest {
     }
 
     @Test
-    void restartAsksForTimeConsentAndVersion() {
+    void restart_asks_for_time_consent_and_version() {
         Golden.check("restart-dialogue", bench.run("restart batman", "", "y", "").out());
         assertThat(bench.members.commands())
                 .containsExactly("POST /restart {}", "POST /restart {}");
     }
 
     @Test
-    void aRollingRestartIncludesAMemberWithANewMinorVersion() {
+    void a_rolling_restart_includes_a_member_with_a_new_minor_version() {
         try (FakeMembers pg1 = new FakeMembers()) {
             String status = "{\"state\":\"running\",\"tamada\":{}}";
             bench.key(
@@ -66,10 +66,10 @@ class MemberCommandsTest {
     }
 
     @Test
-    void restartSendsItsFilters() {
+    void restart_sends_its_filters() {
         bench.members.answer("POST /restart", 202, "Restart scheduled");
         bench.members.answer("DELETE /restart", 404, "no restarts are scheduled");
-        Bench.Ran ran =
+        CtlFixture.CommandRun ran =
                 bench.run(
                         "restart batman pg1 --force --pending --pg-version 15.9 --timeout 30"
                                 + " --scheduled 2050-01-01T12:00+02");
@@ -82,7 +82,7 @@ class MemberCommandsTest {
     }
 
     @Test
-    void restartOfPendingMembersLeavesOutTheOthers() {
+    void restart_of_pending_members_leaves_out_the_others() {
         String reasons = "{\"max_connections\":{\"old_value\":\"1\",\"new_value\":\"2\"}}";
         FakeMembers pg1 = bench.api("pg1").answer("POST /restart", 200, "restarted successfully");
         bench.key(
@@ -118,7 +118,7 @@ class MemberCommandsTest {
     }
 
     @Test
-    void standbysGetMoreConnectionsBeforeTheirPrimaryAndFewerAfterIt() {
+    void standbys_restart_first_to_raise_max_connections_and_last_to_lower_it() {
         pending(200, 8);
         assertThat(restarted()).containsExactly("pg1", "pg0");
         pending(50, 8);
@@ -128,7 +128,7 @@ class MemberCommandsTest {
     }
 
     @Test
-    void thePrimaryIsLeftAloneIfNoStandbyRestartsWithTheChange() {
+    void the_primary_is_left_alone_if_no_standby_restarts_with_the_change() {
         pending(200, 8);
         bench.members.answer("POST /restart", 503, "restart refused, the server keeps running");
         bench.members.answer("GET /patroni", 200, "{\"state\": \"running\"}");
@@ -139,7 +139,7 @@ class MemberCommandsTest {
     }
 
     @Test
-    void aStandbyRestartsWhenItKnowsThatItsPrimaryNeedsLess() {
+    void a_standby_restarts_after_it_has_replayed_the_lowered_parameter() {
         pending(50, 8);
         bench.members.answer(
                 "GET /patroni",
@@ -161,7 +161,7 @@ class MemberCommandsTest {
 
     /// The WAL of another group's primary says nothing to it.
     @Test
-    void aStandbyOfCitusHearsOfItsOwnPrimary() {
+    void a_citus_standby_waits_only_for_the_wal_of_its_own_primary() {
         bench.config("scope: batman\ncitus: {group: 0, database: app}\n");
         try (FakeMembers workers = new FakeMembers()) {
             String reply =
@@ -196,7 +196,7 @@ class MemberCommandsTest {
 
     /// The setting that it can't start with is everybody's.
     @Test
-    void whenOneDoesNotComeBackTheOthersAreLeftAlone() {
+    void restart_stops_at_a_member_that_fails_to_start() {
         bench.members.answer("POST /restart", 503, "restart failed");
         bench.members.answer("GET /patroni", 200, "{\"state\": \"restart failed\"}");
         assertThat(bench.run("restart batman --force").err())
@@ -205,15 +205,15 @@ class MemberCommandsTest {
     }
 
     @Test
-    void restartOfAnyIsOfOne() {
+    void restart_with_any_restarts_one_member() {
         bench.run("restart batman --any --force");
         assertThat(bench.members.commands()).hasSize(1);
     }
 
     @Test
-    void aRestartThatIsRefusedSaysWhy() {
+    void a_restart_that_is_refused_says_why() {
         bench.members.answer("POST /restart", 503, "postgres is still starting");
-        Bench.Ran ran = bench.run("restart batman pg1 --force");
+        CtlFixture.CommandRun ran = bench.run("restart batman pg1 --force");
         assertThat(ran.out())
                 .endsWith(
                         "Failed: restart for member pg1, status code=503, (postgres is still starting)\n");
@@ -241,17 +241,17 @@ class MemberCommandsTest {
                     restart batman --force --scheduled 25:00            | Error: Unable to parse scheduled timestamp (25:00). It should be in an unambiguous format (e.g. ISO 8601)
                     --strict-exit reload batman pg1 x --force           | Error: not members of cluster batman: x
                     """)
-    void badInputIsOneLineAndExitsWith1(String arguments, String error) {
+    void bad_input_is_one_line_and_exits_with_1(String arguments, String error) {
         bench.keyAt("/service/nobody", "initialize", "1");
-        Bench.Ran ran = bench.run(arguments.strip());
+        CtlFixture.CommandRun ran = bench.run(arguments.strip());
         assertThat(ran.err()).isEqualTo(error + "\n");
         assertThat(ran.code()).isEqualTo(1);
         assertThat(bench.members.requests()).isEmpty();
     }
 
     @Test
-    void patronictlWarnsOfAnUnknownNameAmongKnownOnes() {
-        Bench.Ran ran = bench.asPatronictl().run("reload batman pg1 typo --force");
+    void patronictl_warns_of_an_unknown_name_among_known_ones() {
+        CtlFixture.CommandRun ran = bench.asPatronictl().run("reload batman pg1 typo --force");
         assertThat(ran.err())
                 .isEqualTo(
                         "Warning: skipped because they are not members of cluster batman: typo\n");
@@ -261,28 +261,28 @@ class MemberCommandsTest {
     }
 
     @Test
-    void reinitAsksWhichMember() {
+    void reinit_asks_which_member() {
         Golden.check("reinit-dialogue", bench.run("reinit batman", "pg1", "y").out());
         assertThat(bench.members.commands())
                 .containsExactly("POST /reinitialize {\"force\": false, \"from_leader\": false}");
     }
 
     @Test
-    void reinitWithForceAndWithoutNamesDoesNothing() {
+    void reinit_with_force_and_without_names_does_nothing() {
         assertThat(bench.run("reinit batman --force").code()).isEqualTo(1);
         assertThat(bench.members.requests()).isEmpty();
     }
 
     @Test
-    void reinitOfNobodyInParticularIsRefused() {
+    void reinit_refuses_an_answer_that_names_no_replica() {
         assertThat(bench.run("reinit batman", "pg0").err())
                 .isEqualTo("Error: pg0 is not a member of cluster\n");
     }
 
     @Test
-    void reinitOffersToCancelWhatIsGoingOn() {
+    void reinit_offers_to_cancel_the_running_task() {
         bench.members.answer("POST /reinitialize", 503, "restart already in progress");
-        Bench.Ran ran = bench.run("reinit batman pg1", "y", "y");
+        CtlFixture.CommandRun ran = bench.run("reinit batman pg1", "y", "y");
         assertThat(ran.out()).contains("cancel it and reinitialize pg1 anyway? [y/N]: ");
         assertThat(bench.members.requests())
                 .last()
@@ -290,7 +290,7 @@ class MemberCommandsTest {
     }
 
     @Test
-    void reinitWaitsUntilTheCopyIsThere() {
+    void reinit_waits_until_the_clone_is_complete() {
         bench.members.answer("GET /patroni", 200, "{\"state\": \"running\"}");
         Deque<String> states =
                 new ArrayDeque<>(
@@ -317,7 +317,7 @@ class MemberCommandsTest {
     }
 
     @Test
-    void reinitNeedNotSeeItsCloneRunning() {
+    void reinit_need_not_see_its_clone_running() {
         trackClone(200, "{\"status\": 200}");
         bench.whileWaiting(0, () -> {});
         assertThat(bench.run("reinit batman pg1 --force --wait").out())
@@ -325,49 +325,49 @@ class MemberCommandsTest {
     }
 
     @Test
-    void reinitReportsItsOwnCloneWhateverTheMemberShows() {
+    void reinit_reports_its_own_clone_whatever_the_member_shows() {
         trackClone(200, "{\"status\": null}");
         bench.whileWaiting(
                 50,
                 () -> {
-                    if (bench.time.wall().isAfter(Bench.NOW.plusSeconds(30))) {
+                    if (bench.time.wall().isAfter(CtlFixture.NOW.plusSeconds(30))) {
                         trackClone(200, "{\"status\": 503, \"answer\": \"cancelled\"}");
                     }
                 });
-        Bench.Ran ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
+        CtlFixture.CommandRun ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
         assertThat(ran.out()).endsWith("Failed: reinitialize for member pg1: cancelled\n");
         assertThat(ran.code()).isNotZero();
     }
 
     @Test
-    void reinitIsUnknownWhenTheAgentWasRestartedUnnoticed() {
+    void reinit_is_unknown_when_the_agent_was_restarted_unnoticed() {
         trackClone(404, "Unknown or expired operation ID");
-        Bench.Ran ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
+        CtlFixture.CommandRun ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
         assertThat(ran.out()).contains("is unknown").doesNotContain("completed");
         assertThat(ran.code()).isEqualTo(4);
     }
 
     @Test
-    void reinitFollowsTheStatesOfAMemberThatGivesNoId() {
+    void reinit_follows_the_states_of_a_member_that_gives_no_id() {
         trackClone(404, "");
         bench.members.answer("POST /reinitialize?track=true", 200, "reinitialize started");
         assertThat(bench.run("reinit batman pg1 --force --wait").out())
                 .endsWith("Reinitialize is completed on: pg1\n");
-        assertThat(bench.time.wall()).isAfterOrEqualTo(Bench.NOW.plusSeconds(10));
+        assertThat(bench.time.wall()).isAfterOrEqualTo(CtlFixture.NOW.plusSeconds(10));
     }
 
     @Test
-    void reinitDoesNotWaitForALostMember() {
+    void reinit_does_not_wait_for_a_lost_member() {
         bench.members.answer("GET /patroni", 502, "gone");
         bench.whileWaiting(100, () -> {});
-        Bench.Ran ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
+        CtlFixture.CommandRun ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
         assertThat(ran.out()).endsWith("is unknown: its agent does not respond\n");
         assertThat(ran.code()).isEqualTo(4);
     }
 
     /// A lost host refuses no connection, so each request takes its whole timeout.
     @Test
-    void reinitWaitsNoLongerForALostMemberWhenRequestsTimeOut() {
+    void reinit_waits_no_longer_for_a_lost_member_when_requests_time_out() {
         bench.members.answer("GET /patroni", 502, "gone");
         bench.whileWaiting(8, () -> bench.time.advance(Duration.ofSeconds(10)));
         assertThat(bench.run("reinit batman pg1 --force --wait").out())
@@ -375,24 +375,24 @@ class MemberCommandsTest {
     }
 
     @Test
-    void reinitIsNoSuccessWhenARestartedAgentRunsWithoutAClone() {
+    void reinit_is_no_success_when_a_restarted_agent_runs_without_a_clone() {
         Deque<String> replies =
                 new ArrayDeque<>(
                         List.of("{\"state\": \"stopping\"}", "gone", "{\"state\": \"running\"}"));
         bench.whileWaiting(20, () -> bench.members.answer("GET /patroni", 200, replies.remove()));
-        Bench.Ran ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
+        CtlFixture.CommandRun ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
         assertThat(ran.out()).contains("unreachable meanwhile").doesNotContain("completed");
         assertThat(ran.code()).isEqualTo(4);
     }
 
     @Test
-    void reinitThatWasRefusedIsNoSuccessThoughTheMemberRuns() {
+    void reinit_that_was_refused_is_no_success_though_the_member_runs() {
         bench.members.answer(
                 "GET /patroni",
                 200,
                 "{\"state\": \"running\", \"tamada\": {\"alarms\": [{\"code\": \"reinit_failed\"}], \"alarm\":"
                         + " \"the data could not be copied anew (no pg_hba.conf entry)\"}}");
-        Bench.Ran ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
+        CtlFixture.CommandRun ran = bench.run("--strict-exit reinit batman pg1 --force --wait");
         assertThat(ran.out())
                 .contains("Failed: reinitialize for member pg1", "no pg_hba.conf entry")
                 .doesNotContain("completed");
@@ -400,7 +400,7 @@ class MemberCommandsTest {
     }
 
     @Test
-    void flushDropsScheduledRestarts() {
+    void flush_drops_scheduled_restarts() {
         bench.key(
                 "members/pg1",
                 "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\","
@@ -412,7 +412,7 @@ class MemberCommandsTest {
     }
 
     @Test
-    void flushDropsAScheduledSwitchover() {
+    void flush_drops_a_scheduled_switchover() {
         assertThat(bench.run("flush batman switchover").out())
                 .isEqualTo("No pending scheduled switchover\n");
         bench.key(
@@ -423,7 +423,7 @@ class MemberCommandsTest {
     }
 
     @Test
-    void flushEmptiesTheKeyWhenNobodyAnswers() {
+    void flush_clears_the_failover_key_if_no_member_responds() {
         bench.key(
                 "failover", "{\"leader\":\"pg0\",\"scheduled_at\":\"2050-01-01T12:00:00+02:00\"}");
         bench.members.close();
@@ -434,8 +434,8 @@ class MemberCommandsTest {
     }
 
     @Test
-    void flushNeedsATarget() {
-        Bench.Ran ran = bench.run("flush batman pg1");
+    void flush_needs_a_target() {
+        CtlFixture.CommandRun ran = bench.run("flush batman pg1");
         assertThat(ran.code()).isEqualTo(2);
         assertThat(ran.err())
                 .endsWith(
@@ -443,14 +443,14 @@ class MemberCommandsTest {
     }
 
     @Test
-    void reloadGivesTheResultOfEachMemberThatHasOne() {
+    void reload_gives_the_result_of_each_member_that_has_one() {
         bench.key(
                 "members/pg1",
                 "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\",\"software\":\"tamada\"}");
         String request = "POST /reload?wait=true";
 
         bench.members.answer(request, 400, "node.yml:3: bad indentation");
-        Bench.Ran refused = bench.run("reload batman --force");
+        CtlFixture.CommandRun refused = bench.run("reload batman --force");
         assertThat(refused.code()).isEqualTo(3);
         assertThat(refused.out())
                 .contains(
@@ -466,7 +466,7 @@ class MemberCommandsTest {
     }
 
     @Test
-    void patronictlOnlyRequestsAReload() {
+    void patronictl_only_requests_a_reload() {
         bench.key(
                 "members/pg1",
                 "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\",\"software\":\"tamada\"}");

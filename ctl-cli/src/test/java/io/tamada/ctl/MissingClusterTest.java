@@ -48,11 +48,11 @@ class MissingClusterTest {
                             .split(" "));
 
     @TempDir private Path home;
-    private Bench bench;
+    private CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home);
+        bench = new CtlFixture(home);
     }
 
     @AfterEach
@@ -69,7 +69,7 @@ class MissingClusterTest {
 
     @ParameterizedTest
     @MethodSource("operations")
-    void everyOperationOfTheClientFailsInTheSameWay(Method method) throws Exception {
+    void every_operation_of_the_client_fails_in_the_same_way(Method method) throws Exception {
         try (ClusterClient client = bench.client()) {
             Object result = call(client, method);
 
@@ -150,15 +150,15 @@ class MissingClusterTest {
                 "version batman",
                 "why batman"
             })
-    void everyCommandFailsInTheSameWay(String command) {
-        Bench.Ran ran = bench.run(command);
+    void every_command_fails_in_the_same_way(String command) {
+        CtlFixture.CommandRun ran = bench.run(command);
 
         assertThat(ran.err()).isEqualTo("Error: " + MESSAGE + "\n");
         assertThat(ran.code()).isEqualTo(1);
     }
 
     @Test
-    void aProgramCanWaitUntilTheClusterHasBeenCreated() {
+    void a_program_can_wait_until_the_cluster_has_been_created() {
         try (ClusterClient client = bench.client()) {
             assertThat(client.members()).isEmpty();
             assertThat(client.awaitHealthy(Duration.ofSeconds(1)).reason())
@@ -172,7 +172,7 @@ class MissingClusterTest {
     }
 
     @Test
-    void watchShowsTheClusterOnceItHasBeenCreated() {
+    void watch_shows_the_cluster_once_it_has_been_created() {
         assertThat(bench.whileWaiting(1, bench::pair).run("watch batman").out()).contains("pg0");
     }
 
@@ -188,7 +188,7 @@ class MissingClusterTest {
                     history  | [[1, 100, "no recovery target specified"]]
                     config   | not JSON
                     """)
-    void removeDeletesTheLastKeyOfACluster(String key, String value) {
+    void remove_deletes_the_last_key_of_a_cluster(String key, String value) {
         bench.key(key, value);
 
         assertThat(bench.run("remove batman", "batman", "Yes I am aware").code()).isZero();
@@ -196,15 +196,15 @@ class MissingClusterTest {
     }
 
     @Test
-    void patronictlHasNoSwitchoverToFlush() {
-        Bench.Ran ran = bench.asPatronictl().run("flush batman switchover");
+    void patronictl_has_no_switchover_to_flush() {
+        CtlFixture.CommandRun ran = bench.asPatronictl().run("flush batman switchover");
 
         assertThat(ran.out()).isEqualTo("No pending scheduled switchover\n");
         assertThat(ran.code()).isZero();
     }
 
     @Test
-    void patronictlShowsAnEmptyCluster() {
+    void patronictl_shows_an_empty_cluster() {
         bench.asPatronictl();
 
         assertThat(bench.run("list batman").out()).contains("Cluster: batman (uninitialized)");

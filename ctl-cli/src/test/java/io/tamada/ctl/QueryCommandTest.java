@@ -81,10 +81,10 @@ class QueryCommandTest {
     }
 
     @Test
-    void aRepeatedQueryGoesOnWhileTheDcsIsUnreachable() {
+    void a_repeated_query_goes_on_while_the_dcs_is_unreachable() {
         AtomicBoolean down = new AtomicBoolean();
-        try (Bench bench =
-                new Bench(
+        try (CtlFixture bench =
+                new CtlFixture(
                         home,
                         _ ->
                                 down.get()
@@ -92,7 +92,7 @@ class QueryCommandTest {
                                         : StoreNetwork.AT_ONCE)) {
             bench.pair().key("members/pg0", "{\"state\":\"running\",\"role\":\"primary\"}");
 
-            Bench.Ran ran = bench.whileWaiting(1, () -> down.set(true)).run("query -w 1 -c 1");
+            CtlFixture.CommandRun ran = bench.whileWaiting(1, () -> down.set(true)).run("query -w 1 -c 1");
 
             assertThat(ran.out().lines())
                     .hasSize(2)
@@ -102,8 +102,8 @@ class QueryCommandTest {
     }
 
     @Test
-    void whoIsNotLetInIsToldWhyAndVariablesCountAsForOtherClients() throws IOException {
-        try (Bench bench = new Bench(home).pair();
+    void a_rejected_login_is_explained_and_libpq_variables_apply() throws IOException {
+        try (CtlFixture bench = new CtlFixture(home).pair();
                 WrongPassword server = new WrongPassword()) {
             bench.environment.putAll(
                     Map.of("PGUSER", "ann", "PGDATABASE", "app", "PGPASSWORD", "sesame"));

@@ -84,7 +84,7 @@ class ReferenceTest {
     @TempDir private Path home;
 
     @Test
-    void thePageDescribesEveryCommand() throws IOException {
+    void the_page_describes_every_command() throws IOException {
         Path document = document();
         String wanted = page();
         if (System.getProperty("scenarios.rewrite") != null) {
@@ -103,7 +103,7 @@ class ReferenceTest {
     }
 
     private String page() {
-        try (Bench bench = new Bench(home)) {
+        try (CtlFixture bench = new CtlFixture(home)) {
             CtlMain root = new CtlMain();
             CommandLine line =
                     CtlMain.commandLine(root, new Ctl(bench.host(), new GlobalOptions()));

@@ -28,11 +28,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Changes of the dynamic configuration that must not be stored.
 class RefusedEditTest {
     @TempDir private Path home;
-    private Bench bench;
+    private CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair();
+        bench = new CtlFixture(home).pair();
     }
 
     @AfterEach
@@ -51,7 +51,7 @@ class RefusedEditTest {
                 "ttl:",
                 "postgresql: {parameters: {}}"
             })
-    void anEmptyReplacementIsRefused(String text) throws IOException {
+    void an_empty_replacement_is_refused(String text) throws IOException {
         String stored = bench.valueOf("config");
         Path file = Files.writeString(home.resolve("new.yml"), text);
         bench.environment.put("EDITOR", "cp " + file);
@@ -66,7 +66,7 @@ class RefusedEditTest {
     }
 
     @Test
-    void inputThatIsGarbledOrBeyondALimitIsRefused() throws IOException {
+    void input_that_is_garbled_or_beyond_a_limit_is_refused() throws IOException {
         String stored = bench.valueOf("config");
         Path latin = Files.writeString(home.resolve("latin.yml"), "a: zürich", ISO_8859_1);
         Path large = Files.write(home.resolve("dump.sql"), new byte[Input.BYTES_MAX + 1]);
@@ -81,7 +81,7 @@ class RefusedEditTest {
     }
 
     @Test
-    void aChangeThatIsTooLargeIsRefusedWithoutBeingShown() {
+    void a_change_that_is_too_large_is_refused_without_being_shown() {
         var result =
                 bench.run("edit-config --force --apply -", "own: [" + "a,".repeat(90_000) + "]");
 
@@ -90,7 +90,7 @@ class RefusedEditTest {
     }
 
     @Test
-    void aReplacementTurnsOffSynchronousModeOnlyIfItSaysSo() {
+    void a_replacement_turns_off_synchronous_mode_only_if_it_says_so() {
         bench.key("config", "{\"synchronous_mode\": true}");
         String replace = "edit-config --force --replace -";
 
@@ -107,7 +107,7 @@ class RefusedEditTest {
     }
 
     @Test
-    void aProgramCannotEmptyTheConfiguration() {
+    void a_program_cannot_empty_the_configuration() {
         try (ClusterClient client = bench.client()) {
             assertThat(client.checkConfig(_ -> ConfigDocument.EMPTY).isAcceptable()).isFalse();
             assertThat(client.editConfig(_ -> ConfigDocument.EMPTY).isSuccess()).isFalse();
@@ -118,14 +118,14 @@ class RefusedEditTest {
 
     @ParameterizedTest
     @CsvSource({"401", "403", "429"})
-    void aChangeIsRefusedIfAMemberDeniesItsTrial(int status) {
+    void a_change_is_refused_if_a_member_denies_its_trial(int status) {
         bench.members.answer("POST /config-check", status, "denied");
         member(bench.members.url());
         assertRefused();
     }
 
     @Test
-    void aDenialIsOnlyAWarningIfAnotherMemberHasTriedTheChange() {
+    void a_denial_is_only_a_warning_if_another_member_has_tried_the_change() {
         bench.members.answer("POST /config-check", 403, "denied");
         member(bench.members.url());
         FakeMembers other =
@@ -138,7 +138,7 @@ class RefusedEditTest {
     }
 
     @Test
-    void aMemberThatTheClientDistrustsIsNotChecked() throws Exception {
+    void a_member_that_the_client_distrusts_is_not_checked() throws Exception {
         Path pem = Certificates.authority(home.resolve("tls")).sign("member", "127.0.0.1").both();
         HttpsServer server =
                 HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -161,7 +161,7 @@ class RefusedEditTest {
     }
 
     private void assertStoredUnchecked() {
-        Bench.Ran ran = bench.run("edit-config -p work_mem=8MB", "y");
+        CtlFixture.CommandRun ran = bench.run("edit-config -p work_mem=8MB", "y");
         assertThat(ran.code()).as(ran.err()).isZero();
         assertThat(ran.out() + ran.err()).contains("not checked");
         assertThat(bench.valueOf("config")).contains("8MB");
@@ -169,7 +169,7 @@ class RefusedEditTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http", "https"})
-    void theConfigurationCanBeRepairedWhileNoMemberRuns(String scheme) {
+    void the_configuration_can_be_repaired_while_no_member_runs(String scheme) {
         member(bench.members.url().replace("http", scheme));
         bench.members.close();
         assertThat(bench.run("edit-config -p work_mem=8MB", "y").code()).isZero();
@@ -189,7 +189,7 @@ class RefusedEditTest {
             assertThat(client.checkConfig(now -> now).isAcceptable()).isFalse();
             assertThat(client.editConfig(change).outcome()).isEqualTo(Outcome.REFUSED);
         }
-        Bench.Ran ran = bench.run("edit-config -p work_mem=8MB", "y");
+        CtlFixture.CommandRun ran = bench.run("edit-config -p work_mem=8MB", "y");
         assertThat(ran.err()).contains("pg0", "ctl.authentication");
         assertThat(ran.code()).isEqualTo(3);
         assertThat(bench.valueOf("config")).doesNotContain("8MB");

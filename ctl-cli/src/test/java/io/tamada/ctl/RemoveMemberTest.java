@@ -21,13 +21,13 @@ class RemoveMemberTest {
     private static final String RELEASE = "POST /remove-member";
 
     @TempDir private Path home;
-    private Bench bench;
+    private CtlFixture bench;
     private FakeMembers leader;
     private ClusterClient client;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair().reporting();
+        bench = new CtlFixture(home).pair().reporting();
         bench.key(
                 "members/pg0",
                 bench.valueOf("members/pg0").replaceFirst("\\{", "{\"software\":\"Tamada 1.0\","));
@@ -68,7 +68,7 @@ class RemoveMemberTest {
     }
 
     @Test
-    void aMemberThatWasShutDownIsRemovedWithoutWaitingForItsKeyAndAgain() {
+    void a_stopped_member_is_removed_before_its_key_expires_and_the_call_can_be_repeated() {
         shutDown();
         assertThat(client.health().reasons())
                 .filteredOn(reason -> reason.about().equals("pg1"))
@@ -93,18 +93,18 @@ class RemoveMemberTest {
         "PG1, MEMBER_RUNNING",
         "' ', INVALID_REQUEST"
     })
-    void aMemberThatRunsIsRefused(String member, Reason reason) {
+    void a_member_that_runs_is_refused(String member, Reason reason) {
         assertRefusedUntouched(member, reason);
     }
 
     @Test
-    void aMemberThatOnlyThisClientCannotReachIsKept() {
+    void a_member_that_only_this_client_cannot_reach_is_kept() {
         bench.api("pg1").close();
         assertRefusedUntouched("pg1", Reason.MEMBER_RUNNING);
     }
 
     @Test
-    void aServerThatStreamsWithoutItsAgentIsKept() {
+    void a_server_that_streams_without_its_agent_is_kept() {
         shutDown();
         leader.answer(
                 "GET /patroni",
@@ -114,35 +114,35 @@ class RemoveMemberTest {
     }
 
     @Test
-    void nothingIsRemovedWithoutALeader() {
+    void nothing_is_removed_without_a_leader() {
         shutDown();
         bench.key("leader", "");
         assertRefusedUntouched("pg1", Reason.NO_LEADER);
     }
 
     @Test
-    void aWrongPasswordChangesNothing() {
+    void a_wrong_password_changes_nothing() {
         shutDown();
         leader.answer(RELEASE, 401, "");
         assertRefusedUntouched("pg1", Reason.ACCESS_DENIED);
     }
 
     @Test
-    void aPermanentSlotIsNotOursToDelete() {
+    void a_member_with_a_permanent_slot_is_not_removed() {
         shutDown();
         bench.key("config", "{\"slots\":{\"pg1\":{\"type\":\"physical\"}}}");
         assertRefusedUntouched("pg1", Reason.INVALID_STATE);
     }
 
     @Test
-    void nobodyIsToldToStopTheLastStandbyOfStrictMode() {
+    void nobody_is_told_to_stop_the_last_standby_of_strict_mode() {
         bench.key("config", "{\"synchronous_mode\":true,\"synchronous_mode_strict\":true}");
         bench.key("sync", "{\"leader\":\"pg0\",\"sync_standby\":\"pg1\"}");
         assertRefusedUntouched("pg1", Reason.MEMBER_NEEDED);
     }
 
     @Test
-    void nobodyIsToldToStopAStandbyThatStrictModeNeedsAndHasNotListedYet() {
+    void nobody_is_told_to_stop_a_standby_that_strict_mode_needs_and_has_not_listed_yet() {
         bench.key("config", "{\"synchronous_mode\":true,\"synchronous_mode_strict\":true}");
         assertRefusedUntouched("pg1", Reason.MEMBER_NEEDED);
 
@@ -155,7 +155,7 @@ class RemoveMemberTest {
     }
 
     @Test
-    void aStandbyInTheWrongSiteIsNoReplacement() {
+    void a_standby_in_the_wrong_site_is_no_replacement() {
         bench.key(
                 "config",
                 "{\"synchronous_mode\":true,\"synchronous_mode_strict\":true,\"synchronous_cross_site\":\"remote_only\"}");
@@ -173,7 +173,7 @@ class RemoveMemberTest {
     }
 
     @Test
-    void nobodyIsToldToStopAStandbyThatMayHaveToTakeOver() {
+    void nobody_is_told_to_stop_a_standby_that_may_have_to_take_over() {
         leader.answer("GET /patroni", 200, "{\"state\":\"crashed\"}");
         assertRefusedUntouched("pg1", Reason.NO_LEADER);
         leader.close();
@@ -183,7 +183,7 @@ class RemoveMemberTest {
     }
 
     @Test
-    void theSlotsGoAfterTheSyncKeyAndTheFailsafeListAlsoAcrossInterruptions() {
+    void the_slots_go_after_the_sync_key_and_the_failsafe_list_also_across_interruptions() {
         shutDown();
         bench.key("config", "{\"synchronous_mode\":true,\"failsafe_mode\":true}");
         bench.key("sync", "{\"leader\":\"pg0\",\"sync_standby\":\"pg1\"}");

@@ -30,11 +30,11 @@ class RestartAfterEditTest {
     private static final String PLAN = "1. restart standby pg1\n2. switch over from pg0";
 
     @TempDir Path home;
-    Bench bench;
+    CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair().reporting();
+        bench = new CtlFixture(home).pair().reporting();
         for (String member : MEMBERS) {
             bench.api(member)
                     .answer("POST /restart", 200, "restarted successfully")
@@ -106,7 +106,7 @@ class RestartAfterEditTest {
         eachSecond(at);
     }
 
-    private static List<String> restarted(Bench.Ran ran) {
+    private static List<String> restarted(CtlFixture.CommandRun ran) {
         return ran.out()
                 .lines()
                 .filter(line -> line.startsWith("Success"))
@@ -115,7 +115,7 @@ class RestartAfterEditTest {
     }
 
     @Test
-    void aRollingRestartIsPlannedWithTheChange() {
+    void a_rolling_restart_is_planned_with_the_change() {
         membersApplyIt();
 
         assertThat(bench.run(ROLLING).out()).contains(PLAN);
@@ -123,10 +123,10 @@ class RestartAfterEditTest {
 
     @ParameterizedTest
     @ValueSource(strings = {PENDING, "restart batman --force"})
-    void theStandbyRestartsBeforeThePrimary(String command) {
+    void the_standby_restarts_before_the_primary(String command) {
         membersApplyIt();
 
-        Bench.Ran ran = bench.run(command);
+        CtlFixture.CommandRun ran = bench.run(command);
 
         assertThat(restarted(ran)).containsExactly("pg1", "pg0");
         assertThat(ran.code()).isZero();
@@ -134,28 +134,28 @@ class RestartAfterEditTest {
 
     @ParameterizedTest
     @ValueSource(strings = {PENDING, "restart batman --force"})
-    void patroniMembersAreWaitedFor(String command) {
+    void patroni_members_are_waited_for(String command) {
         patroniAppliesIt(10, 10);
 
         assertThat(restarted(bench.run(command))).containsExactly("pg1", "pg0");
     }
 
     @Test
-    void aPatroniMemberWhoseCycleIsLateIsWaitedFor() {
+    void a_patroni_member_whose_cycle_is_late_is_waited_for() {
         patroniAppliesIt(18, 18);
 
         assertThat(bench.run(ROLLING).out()).contains(PLAN);
     }
 
     @Test
-    void readsForMonitoringAreNotTakenForCycles() {
+    void dcs_reads_for_monitoring_are_not_mistaken_for_ha_cycles() {
         patroniAppliesIt(10, 1);
 
         assertThat(bench.run(ROLLING).out()).contains(PLAN);
     }
 
     @Test
-    void aPatroniMemberThatShowsTheConfigurationRestartsAtOnce() {
+    void a_patroni_member_that_shows_the_configuration_restarts_at_once() {
         patroniAppliesIt(10, 10);
         bench.api("pg1").answer("GET /config", 200, bench.valueOf("config"));
         long before = bench.time.nanos();
@@ -165,7 +165,7 @@ class RestartAfterEditTest {
     }
 
     @Test
-    void theLibraryAsksOneMemberAfterItHasAppliedTheChange() {
+    void the_library_asks_one_member_after_it_has_applied_the_change() {
         patroniAppliesIt(10, 10);
         bench.api("pg1")
                 .effect("POST /restart", () -> bench.key("asked", bench.valueOf("members/pg1")));
@@ -178,17 +178,17 @@ class RestartAfterEditTest {
     }
 
     @Test
-    void aRestartThatBecomesPendingDuringTheWaitIsPartOfTheFirstPlan() {
+    void a_restart_that_becomes_pending_during_the_wait_is_part_of_the_first_plan() {
         membersApplyIt();
 
-        Bench.Ran ran = bench.run("restart batman pg0 --scheduled now", "y", "");
+        CtlFixture.CommandRun ran = bench.run("restart batman pg0 --scheduled now", "y", "");
 
         assertThat(ran.err()).doesNotContain("The cluster has changed");
         assertThat(bench.api("pg0").commands()).containsExactly("POST /restart {}");
     }
 
     @Test
-    void aRollingRestartDoesNotTakeStepsThatAreOutdated() {
+    void a_rolling_restart_does_not_take_steps_that_are_outdated() {
         membersApplyIt();
         try (ClusterClient client = bench.client()) {
             var restart = client.prepare().rollingRestart(RollingRestartOptions.NEEDED);
@@ -203,7 +203,7 @@ class RestartAfterEditTest {
     }
 
     @Test
-    void aMemberThatNeverConfirmsIsNoSuccess() {
+    void a_member_that_never_confirms_is_no_success() {
         bench.applied(bench.api("pg0"), NOTHING, "");
 
         try (ClusterClient client = bench.client()) {
@@ -212,24 +212,24 @@ class RestartAfterEditTest {
             assertThat(rolling.message()).contains("pg1 has not confirmed").doesNotContain("pg0");
             assertThat(client.awaitConfig(_ -> true).outcome()).isEqualTo(Outcome.UNKNOWN);
         }
-        Bench.Ran ran = bench.run(PENDING);
+        CtlFixture.CommandRun ran = bench.run(PENDING);
         assertThat(ran.code()).isNotZero();
         assertThat(ran.out())
                 .contains("pg1 has not confirmed")
                 .endsWith("No member was restarted\n");
         assertThat(bench.api("pg1").commands()).isEmpty();
 
-        Bench.Ran anyway = bench.run("--strict-exit restart batman pg1 --force");
+        CtlFixture.CommandRun anyway = bench.run("--strict-exit restart batman pg1 --force");
         assertThat(anyway.code()).isZero();
         assertThat(anyway.err()).contains("pg1 has not confirmed");
     }
 
     @Test
-    void anUnreachableMemberIsReportedAndHoldsBackNoOther() {
+    void an_unreachable_member_is_reported_and_holds_back_no_other() {
         membersApplyIt();
         bench.api("pg0").close();
 
-        Bench.Ran ran = bench.run(PENDING.replace("batman", "batman --role replica"));
+        CtlFixture.CommandRun ran = bench.run(PENDING.replace("batman", "batman --role replica"));
         assertThat(restarted(ran)).containsExactly("pg1");
         assertThat(ran.code()).isZero();
 
@@ -241,18 +241,18 @@ class RestartAfterEditTest {
     }
 
     @Test
-    void aServerThatIsDownIsNotWaitedFor() {
+    void a_server_that_is_down_is_not_waited_for() {
         bench.applied(bench.api("pg0"), NOTHING, "");
         publish("pg1", "stopped", NOTHING);
 
-        Bench.Ran ran = bench.run(PENDING);
+        CtlFixture.CommandRun ran = bench.run(PENDING);
 
         assertThat(ran.out()).endsWith("No member has a pending restart\n");
         assertThat(ran.code()).isZero();
     }
 
     @Test
-    void whatAMemberHasRejectedIsShown() {
+    void what_a_member_has_rejected_is_shown() {
         bench.applied(bench.api("pg0"), NOTHING, "");
         bench.applied(
                 bench.api("pg1"),

@@ -17,11 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ScriptedUseTest {
 
     @TempDir private Path home;
-    private Bench bench;
+    private CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair();
+        bench = new CtlFixture(home).pair();
     }
 
     @AfterEach
@@ -30,8 +30,8 @@ class ScriptedUseTest {
     }
 
     @Test
-    void removeAsksInPatronisWords() {
-        Bench.Ran ran =
+    void remove_asks_in_patronis_words() {
+        CtlFixture.CommandRun ran =
                 bench.asPatronictl().run("remove batman", "batman", "Yes I am aware", "pg0");
 
         assertThat(ran.out())
@@ -56,26 +56,26 @@ class ScriptedUseTest {
                 "reinit batman pg1 --force --wait",
                 "flush batman pg1 restart --force"
             })
-    void aRequestThatHasNotArrivedIsAnError(String command) {
+    void a_request_that_has_not_arrived_is_an_error(String command) {
         bench.key(
                 "members/pg1",
                 "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\","
                         + "\"scheduled_restart\":{\"schedule\":\"2050-01-01T00:00:00+00:00\"}}");
         bench.members.close();
 
-        Bench.Ran own = bench.run(command);
+        CtlFixture.CommandRun own = bench.run(command);
         assertThat(own.out()).contains("Failed: ", "connection refused");
         assertThat(own.code()).isEqualTo(3);
         assertThat(bench.run("--strict-exit " + command).code()).isEqualTo(3);
 
-        Bench.Ran patronis = bench.asPatronictl().run(command);
+        CtlFixture.CommandRun patronis = bench.asPatronictl().run(command);
         assertThat(patronis.out()).endsWith("+\n");
         assertThat(patronis.err()).contains("connection refused");
         assertThat(patronis.code()).isEqualTo(1);
     }
 
     @Test
-    void aRequestThatAMemberHasRejectedIsAnErrorOnlyInTamadactl() {
+    void a_request_that_a_member_has_rejected_is_an_error_only_in_tamadactl() {
         bench.members.answer("POST /reload", 403, "Access is denied");
 
         assertThat(bench.run("reload batman --force").code()).isEqualTo(3);
@@ -83,35 +83,35 @@ class ScriptedUseTest {
     }
 
     @Test
-    void aStatementThatWasNotSentIsAnErrorOnlyInTamadactl() {
+    void a_statement_that_was_not_sent_is_an_error_only_in_tamadactl() {
         List<String> query = List.of("query", "-m", "pg9", "--delimiter", ";", "-c", "SELECT 1");
 
         assertThat(bench.run(query).code()).isEqualTo(3);
         assertThat(bench.asPatronictl().run(query))
                 .isEqualTo(
-                        new Bench.Ran(
+                        new CtlFixture.CommandRun(
                                 0,
                                 "2026-11-23 18:00:00;No connection to member pg9 is available\n",
                                 ""));
     }
 
     @Test
-    void patronictlShowsTheVerdictOnlyOnATerminal() {
+    void patronictl_shows_the_verdict_only_on_a_terminal() {
         bench.key("config", "{\"pause\":true}").asPatronictl();
 
-        Bench.Ran piped = bench.run("list");
+        CtlFixture.CommandRun piped = bench.run("list");
         assertThat(piped.out()).endsWith("+\n Maintenance mode: on\n");
         assertThat(piped.err()).isEmpty();
         assertThat(bench.members.requests()).isEmpty();
 
-        Bench.Ran seen = bench.onTerminal().run("list");
+        CtlFixture.CommandRun seen = bench.onTerminal().run("list");
         assertThat(seen.out()).isEqualTo(piped.out());
         assertThat(seen.err()).startsWith(" Health: ");
     }
 
     @Test
-    void patronictlPrintsNoTableWithoutTheDcs() {
-        try (Bench outage = new Bench(home, _ -> new StoreNetwork.Fate.RequestLost())) {
+    void patronictl_prints_no_table_without_the_dcs() {
+        try (CtlFixture outage = new CtlFixture(home, _ -> new StoreNetwork.Fate.RequestLost())) {
             outage.config(
                     "restapi: {connect_address: '%s'}"
                             .formatted(URI.create(outage.members.url()).getAuthority()));
@@ -123,7 +123,7 @@ class ScriptedUseTest {
                     .answer("GET /cluster", 200, "{\"members\": []}");
             assertThat(outage.run("list -f json").out()).contains("pg1");
 
-            Bench.Ran ran = outage.asPatronictl().run("list -f json");
+            CtlFixture.CommandRun ran = outage.asPatronictl().run("list -f json");
 
             assertThat(ran.out()).isEmpty();
             assertThat(ran.code()).isEqualTo(1);
@@ -132,18 +132,18 @@ class ScriptedUseTest {
 
     /// Ansible's `expect` gives the tool a terminal.
     @Test
-    void patronictlResumesWithoutAPrompt() {
+    void patronictl_resumes_without_a_prompt() {
         bench.key("config", "{\"pause\":true}").key("leader", "");
         bench.members.answer("PATCH /config", 200, "{}");
 
-        Bench.Ran ran = bench.onTerminal().asPatronictl().run("resume");
+        CtlFixture.CommandRun ran = bench.onTerminal().asPatronictl().run("resume");
 
         assertThat(ran.out()).isEqualTo("Success: cluster management is resumed\n");
         assertThat(ran.err()).contains("stop any former primary");
     }
 
     @Test
-    void theLastOfARepeatedOptionCounts() {
+    void the_last_value_of_a_repeated_option_is_used() {
         bench.members.answer("POST /reload", 202, "reload scheduled");
 
         assertThat(bench.run("-k -k list -f yaml -f json -w 0"))

@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SitesTest {
 
     @TempDir private Path home;
-    private Bench bench;
+    private CtlFixture bench;
 
     @BeforeEach
     void start() {
-        bench = new Bench(home).pair();
+        bench = new CtlFixture(home).pair();
         member("pg0", "primary", "east");
         member("pg1", "replica", "east");
         member("pg2", "replica", "west");
@@ -38,7 +38,7 @@ class SitesTest {
     }
 
     @Test
-    void theTitleNamesTheSiteOnlyIfAllMembersAreThere() {
+    void the_title_names_the_site_only_if_all_members_are_there() {
         assertThat(bench.run("list").out()).contains("| Site ").doesNotContain("Site: ");
 
         member("pg2", "replica", "east");
@@ -49,7 +49,7 @@ class SitesTest {
     }
 
     @Test
-    void theListNamesTheSiteOfAScheduledSwitchover() {
+    void the_list_names_the_site_of_a_scheduled_switchover() {
         bench.key(
                 "failover",
                 "{\"leader\":\"pg0\",\"site\":\"west\",\"scheduled_at\":\"2050-01-01T12:00:00+00:00\"}");
@@ -59,8 +59,8 @@ class SitesTest {
 
     @ParameterizedTest
     @CsvSource({"'', site, west", "pg2, candidate, pg2"})
-    void aSwitchoverToASiteAsksForACandidateFromThere(String answer, String field, String value) {
-        Bench.Ran ran = bench.run("switchover --site west", "", answer, "", "y");
+    void a_switchover_to_a_site_asks_for_a_candidate_from_there(String answer, String field, String value) {
+        CtlFixture.CommandRun ran = bench.run("switchover --site west", "", answer, "", "y");
 
         assertThat(ran.out()).contains("Candidate ['pg2']");
         assertThat(bench.members.commands())
@@ -78,8 +78,8 @@ class SitesTest {
         "switchover --site north --force, in site north",
         "failover --site north, in site north"
     })
-    void aTargetThatDoesNotFitTheSiteIsRefusedBeforeAnyCommand(String command, String error) {
-        Bench.Ran ran = bench.run(command, "pg1", "", "y");
+    void a_target_that_does_not_fit_the_site_is_refused_before_any_command(String command, String error) {
+        CtlFixture.CommandRun ran = bench.run(command, "pg1", "", "y");
 
         assertThat(ran.code()).isEqualTo(1);
         assertThat(ran.err()).contains(error);

@@ -13,11 +13,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SwitchoverCommandTest {
 
     @TempDir Path home;
-    Bench bench;
+    CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair();
+        bench = new CtlFixture(home).pair();
         bench.members.answer("POST /switchover", 200, "Successfully switched over to \"pg1\"");
         bench.members.answer("POST /failover", 200, "Successfully failed over to \"pg1\"");
     }
@@ -28,9 +28,9 @@ class SwitchoverCommandTest {
     }
 
     @Test
-    void asksForLeaderCandidateTimeAndConsent() {
+    void asks_for_leader_candidate_time_and_consent() {
         bench.members.effect("POST /switchover", () -> bench.key("leader", "pg1"));
-        Bench.Ran ran = bench.run("switchover", "", "pg1", "", "y");
+        CtlFixture.CommandRun ran = bench.run("switchover", "", "pg1", "", "y");
         Golden.check("switchover-dialogue", ran.out());
         assertThat(ran.code()).isZero();
         assertThat(bench.members.commands())
@@ -38,8 +38,8 @@ class SwitchoverCommandTest {
     }
 
     @Test
-    void asksNothingWhenForced() {
-        Bench.Ran ran = bench.run("switchover batman --force");
+    void asks_nothing_when_forced() {
+        CtlFixture.CommandRun ran = bench.run("switchover batman --force");
         assertThat(ran.out())
                 .contains("2026-11-23 18:00:00.00000 Successfully switched over to \"pg1\"\n");
         assertThat(bench.members.commands())
@@ -57,8 +57,8 @@ class SwitchoverCommandTest {
     }
 
     @Test
-    void aRehearsalShowsEachConditionAndChangesNothing() {
-        Bench.Ran ran = bench.reporting().run("switchover --dry-run");
+    void a_dry_run_shows_each_condition_and_changes_nothing() {
+        CtlFixture.CommandRun ran = bench.reporting().run("switchover --dry-run");
         Golden.check("switchover-dry-run", ran.out());
         assertThat(ran.code()).isZero();
         assertThat(bench.api("pg0").requests()).isNotEmpty().allMatch(r -> r.startsWith("GET "));
@@ -66,13 +66,13 @@ class SwitchoverCommandTest {
     }
 
     @Test
-    void aRehearsalSaysWhatWouldBeRefused() {
+    void a_dry_run_says_what_would_be_refused() {
         answersAs("");
         bench.key("status", "{\"optime\":50331744}")
                 .key(
                         "members/pg1",
                         "{\"api_url\":\"API\",\"state\":\"running\",\"role\":\"replica\",\"timeline\":1}");
-        Bench.Ran ran = bench.run("switchover --dry-run --candidate pg1");
+        CtlFixture.CommandRun ran = bench.run("switchover --dry-run --candidate pg1");
         assertThat(ran.out())
                 .contains("The leader would refuse the request now: pg1 receives no WAL");
         assertThat(ran.err())
@@ -81,21 +81,21 @@ class SwitchoverCommandTest {
     }
 
     @Test
-    void aRehearsalWarnsOfAPoolerThatCannotBePaused() {
+    void a_dry_run_warns_of_a_pooler_that_cannot_be_paused() {
         bench.reporting()
                 .key(
                         "members/pg2",
                         """
                         {"state":"stopped","alarms":[{"code":"pooler_unreachable","message":"no PgBouncer"}]}
                         """);
-        Bench.Ran ran = bench.run("switchover --dry-run --candidate pg1");
+        CtlFixture.CommandRun ran = bench.run("switchover --dry-run --candidate pg1");
         assertThat(ran.out())
                 .contains("pg2: no PgBouncer; clients of that PgBouncer may see errors");
         assertThat(ran.code()).isZero();
     }
 
     @Test
-    void aBoundedGapIsPartOfTheRequest() {
+    void max_gap_is_part_of_the_request() {
         answersAs(",\"tamada\":{\"version\":\"1.0\"}");
         bench.run("switchover --force --max-gap 5s");
         assertThat(bench.members.commands())
@@ -103,9 +103,9 @@ class SwitchoverCommandTest {
     }
 
     @Test
-    void aBoundedGapIsNotAskedOfThoseWhoWouldIgnoreIt() {
+    void max_gap_is_refused_if_the_leader_would_ignore_it() {
         answersAs("");
-        Bench.Ran ran = bench.run("switchover --force --max-gap 5s");
+        CtlFixture.CommandRun ran = bench.run("switchover --force --max-gap 5s");
         assertThat(ran.err())
                 .isEqualTo(
                         "Error: The leader pg0 runs Patroni, which does not support a maximum gap\n");
@@ -113,7 +113,7 @@ class SwitchoverCommandTest {
     }
 
     @Test
-    void theReasonOfARefusalComesFromTheJournal() {
+    void the_reason_of_a_refusal_comes_from_the_journal() {
         bench.members.answer("POST /switchover", 503, "Switchover failed");
         bench.members.answer(
                 "GET /journal?limit=20",
@@ -130,9 +130,9 @@ class SwitchoverCommandTest {
     }
 
     @Test
-    void aScheduleWithoutZoneIsMeantLocally() {
+    void a_scheduled_time_without_a_zone_is_local_time() {
         bench.members.answer("POST /switchover", 202, "Switchover scheduled");
-        Bench.Ran ran =
+        CtlFixture.CommandRun ran =
                 bench.run(
                         "switchover --leader pg0 --candidate pg1 --scheduled 2050-01-01T12:00",
                         "yes");
@@ -159,40 +159,40 @@ class SwitchoverCommandTest {
                     failover --force                                   | Error: Failover could be performed only to a specific candidate
                     failover nobody --force                            | Error: No candidates found to failover to
                     """)
-    void badInputIsOneLineAndExitsWith1(String arguments, String error) {
+    void bad_input_is_one_line_and_exits_with_1(String arguments, String error) {
         bench.keyAt("/service/nobody", "initialize", "1");
-        Bench.Ran ran = bench.run(arguments.strip());
+        CtlFixture.CommandRun ran = bench.run(arguments.strip());
         assertThat(ran.err()).isEqualTo(error + "\n");
         assertThat(ran.code()).isEqualTo(1);
         assertThat(bench.members.commands()).isEmpty();
     }
 
     @Test
-    void nothingIsScheduledWhilePaused() {
+    void nothing_is_scheduled_while_paused() {
         bench.key("config", "{\"pause\":true}");
         assertThat(bench.run("switchover --force --scheduled 2050-01-01T12:00Z").err())
                 .isEqualTo("Error: Can't schedule switchover in the paused state\n");
     }
 
     @Test
-    void aNoIsAnError() {
-        Bench.Ran ran = bench.run("switchover", "", "", "", "n");
+    void declining_the_confirmation_is_an_error() {
+        CtlFixture.CommandRun ran = bench.run("switchover", "", "", "", "n");
         assertThat(ran.err()).isEqualTo("Error: Aborted switchover\n");
         assertThat(ran.code()).isEqualTo(1);
         assertThat(bench.members.commands()).isEmpty();
     }
 
     @Test
-    void theEndOfInputAborts() {
-        Bench.Ran ran = bench.run("switchover", "");
+    void the_end_of_input_aborts() {
+        CtlFixture.CommandRun ran = bench.run("switchover", "");
         assertThat(ran.err()).isEqualTo("Aborted!\n");
         assertThat(ran.code()).isEqualTo(1);
     }
 
     @Test
-    void aRefusalExitsWith3() {
+    void a_refusal_exits_with_3() {
         bench.members.answer("POST /switchover", 412, "no good candidates have been found");
-        Bench.Ran ran = bench.run("switchover --force");
+        CtlFixture.CommandRun ran = bench.run("switchover --force");
         assertThat(ran.out())
                 .endsWith("Switchover failed, details: 412, no good candidates have been found\n");
         assertThat(ran.code()).isEqualTo(3);
@@ -200,24 +200,24 @@ class SwitchoverCommandTest {
     }
 
     @Test
-    void anUnknownResultIsToldApart() {
+    void an_unknown_result_exits_with_4() {
         bench.members.answer("POST /switchover", 503, "Switchover status unknown after 20 seconds");
-        Bench.Ran ran = bench.run("--strict-exit switchover --force");
+        CtlFixture.CommandRun ran = bench.run("--strict-exit switchover --force");
         assertThat(ran.out()).contains("Switchover result unknown, details: 503, ");
         assertThat(ran.code()).isEqualTo(4);
     }
 
     @Test
-    void anAncientAgentIsAskedForAFailover() {
+    void an_old_patroni_gets_the_request_at_its_failover_endpoint() {
         bench.members.answer("POST /switchover", 501, "");
         assertThat(bench.run("switchover --force").out())
                 .contains("Successfully failed over to \"pg1\"");
     }
 
     @Test
-    void anUnreachableLeaderIsToldThroughTheStore() {
+    void the_request_is_written_to_the_dcs_if_the_leader_is_unreachable() {
         bench.members.close();
-        Bench.Ran ran = bench.run("switchover --force --candidate pg1");
+        CtlFixture.CommandRun ran = bench.run("switchover --force --candidate pg1");
         assertThat(ran.out())
                 .contains("Could not switchover using Patroni api, falling back to DCS\n");
         assertThat(ran.err()).startsWith("Warning: ").contains(": connection refused");
@@ -225,25 +225,25 @@ class SwitchoverCommandTest {
     }
 
     @Test
-    void failoverAsksForCandidateAndConsent() {
+    void failover_asks_for_candidate_and_consent() {
         Golden.check("failover-dialogue", bench.run("failover", "pg1", "y").out());
         assertThat(bench.members.commands())
                 .containsExactly("POST /failover {\"candidate\": \"pg1\"}");
     }
 
     @Test
-    void failoverToAnAsynchronousMemberNeedsConsentOfItsOwn() {
+    void failover_to_an_asynchronous_member_needs_an_extra_confirmation() {
         bench.key("config", "{\"synchronous_mode\":true}")
                 .key("sync", "{\"leader\":\"pg0\",\"quorum\":0,\"sync_standby\":\"pg2\"}");
-        Bench.Ran ran = bench.run("failover --candidate pg1", "n");
+        CtlFixture.CommandRun ran = bench.run("failover --candidate pg1", "n");
         assertThat(ran.out()).contains("asynchronous node pg1");
         assertThat(ran.err()).endsWith("Error: Aborted failover\n");
     }
 
     @Test
-    void failoverWithoutALeaderGoesToTheCandidate() {
+    void failover_without_a_leader_goes_to_the_candidate() {
         bench.key("leader", "gone");
-        Bench.Ran ran = bench.run("failover --candidate pg1 --force");
+        CtlFixture.CommandRun ran = bench.run("failover --candidate pg1 --force");
         assertThat(ran.out()).contains("Successfully failed over");
     }
 }

@@ -28,12 +28,12 @@ class TagCommandsTest {
             "{\"synchronous_mode\":true,\"synchronous_mode_strict\":true}";
 
     @TempDir private Path home;
-    private Bench bench;
+    private CtlFixture bench;
     private ClusterClient client;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair();
+        bench = new CtlFixture(home).pair();
         bench.key("members/pg2", bench.valueOf("members/pg1").replace("15431", "15432"))
                 .reporting();
         bench.key("status", "{\"optime\":50331744,\"retain_slots\":[\"pg0\",\"pg1\",\"pg2\"]}");
@@ -71,7 +71,7 @@ class TagCommandsTest {
     }
 
     @Test
-    void aTagIsStoredWithItsTypeAndAppliedBeforeTheCommandReturns() {
+    void a_tag_is_stored_with_its_type_and_applied_before_the_command_returns() {
         assertThat(
                         bench.run(
                                         "tag batman pg1 noloadbalance=on failover_priority=3 rack=07 --force")
@@ -101,15 +101,15 @@ class TagCommandsTest {
                     drain pg7                | pg7 is not a member
                     undrain pg7              | pg7 is not a member
                     """)
-    void badInputChangesNothing(String command, String error) {
-        Bench.Ran ran = bench.run(command + " --force");
+    void bad_input_changes_nothing(String command, String error) {
+        CtlFixture.CommandRun ran = bench.run(command + " --force");
         assertThat(ran.code()).isEqualTo(1);
         assertThat(ran.err()).contains(error);
         assertThat(bench.valueOf("config")).doesNotContain("member_tags");
     }
 
     @Test
-    void aMemberThatCannotObeyIsRefused() {
+    void a_member_that_does_not_support_dynamic_tags_is_refused() {
         bench.key(
                 "members/pg1", Json.compact(json("members/pg1").with("member_tags", null).root()));
         assertThat(client.drain("pg1").reason()).isEqualTo(Reason.UNSUPPORTED);
@@ -121,7 +121,7 @@ class TagCommandsTest {
     }
 
     @Test
-    void aMemberThatIsDownCanBeDrainedAndStaysSoUntilItIsBack() {
+    void a_member_that_is_down_can_be_drained_and_stays_so_until_it_is_back() {
         goesDown("pg1");
         assertThat(bench.run("drain pg1 --force").out()).contains("pg1 is down", "pg1 is drained");
 
@@ -132,7 +132,7 @@ class TagCommandsTest {
     }
 
     @Test
-    void undrainLeavesTheTagsThatTheOperatorHasSet() {
+    void undrain_leaves_the_tags_that_the_operator_has_set() {
         assertThat(client.tag("pg1", Map.of("nosync", true)).isSuccess()).isTrue();
         assertThat(client.drain("pg1").isSuccess()).isTrue();
         assertThat(bench.run("undrain pg1 --force").code()).isZero();
@@ -140,7 +140,7 @@ class TagCommandsTest {
     }
 
     @Test
-    void aDrainIsNotDoneWhileTheMemberIsSynchronous() {
+    void a_drain_is_not_done_while_the_member_is_synchronous() {
         bench.key("config", STRICT).key("sync", "{\"leader\":\"pg0\",\"sync_standby\":\"pg1\"}");
         bench.whileWaiting(
                 100,
@@ -157,7 +157,7 @@ class TagCommandsTest {
     }
 
     @Test
-    void ofTwoPlannedDrainsTheOneThatWouldBlockCommitsIsRefused() {
+    void of_two_planned_drains_the_one_that_would_block_commits_is_refused() {
         bench.key("config", STRICT);
         Operation<?> second = client.prepare().drain("pg2");
         assertThat(bench.run("drain pg1 --force").out())
@@ -172,14 +172,14 @@ class TagCommandsTest {
     }
 
     @Test
-    void anEditThatBeginsOrEndsADrainSaysSo() throws IOException {
+    void an_edit_that_begins_or_ends_a_drain_says_so() throws IOException {
         assertThat(client.drain("pg1").isSuccess()).isTrue();
         Path file =
                 Files.writeString(
                         home.resolve("other.yml"),
                         "{ttl: 40, member_tags: {pg2: {drained: true}}}");
 
-        Bench.Ran ran = bench.run("edit-config batman --replace " + file, "n");
+        CtlFixture.CommandRun ran = bench.run("edit-config batman --replace " + file, "n");
 
         assertThat(ran.out() + ran.err())
                 .contains("ends the drain of pg1", "drains pg2 without a switchover");
@@ -187,7 +187,7 @@ class TagCommandsTest {
     }
 
     @Test
-    void aDryRunOnTheLeaderShowsTheSwitchover() {
+    void a_dry_run_on_the_leader_shows_the_switchover() {
         goesDown("pg2");
         assertThat(bench.run("drain pg0 --dry-run").out())
                 .contains("Switch over from pg0", "no member can take over");

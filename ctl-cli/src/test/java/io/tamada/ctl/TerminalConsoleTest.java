@@ -18,7 +18,7 @@ class TerminalConsoleTest {
     }
 
     @Test
-    void aPipeIsJudgedLikeAFile() {
+    void standard_input_has_the_same_encoding_and_size_checks_as_a_file() {
         assertThat(piped("a: zürich\n".getBytes(UTF_8))).isEqualTo("a: zürich\n");
         assertThatThrownBy(() -> piped("a: zürich\n".getBytes(ISO_8859_1)))
                 .isInstanceOf(CtlError.class)

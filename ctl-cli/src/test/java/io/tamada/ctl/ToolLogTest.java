@@ -59,12 +59,12 @@ class ToolLogTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"default", "INFO"})
-    void librariesPrintNothing(String level) throws IOException, InterruptedException {
+    void libraries_print_nothing(String level) throws IOException, InterruptedException {
         assertThat(output(level)).hasLineCount(1).contains("WARNING - from Tamada");
     }
 
     @Test
-    void debugIncludesLibraries() throws IOException, InterruptedException {
+    void debug_includes_libraries() throws IOException, InterruptedException {
         assertThat(output("DEBUG"))
                 .contains(
                         "invalid-for-io.netty",

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ValuesFromCodeTest {
 
     @Test
-    void anEditStoresAnArrayAsAListAndRefusesAnUnknownObject(@TempDir Path home) {
-        try (Bench bench = new Bench(home).pair();
+    void an_edit_stores_an_array_as_a_list_and_refuses_an_unknown_object(@TempDir Path home) {
+        try (CtlFixture bench = new CtlFixture(home).pair();
                 ClusterClient client = bench.client()) {
             OperationResult refused = client.editConfig(Map.of("shop.token", new Object()));
             assertThat(refused.reason()).isEqualTo(Reason.INVALID_CONFIG);

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.io.TempDir;
 class WatchCommandTest {
 
     @TempDir Path home;
-    private Bench bench;
+    private CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair();
+        bench = new CtlFixture(home).pair();
         position(50331744);
     }
 
@@ -32,7 +32,7 @@ class WatchCommandTest {
     }
 
     @Test
-    void withoutATerminalEachChangeIsALine() {
+    void without_a_terminal_each_change_is_a_line() {
         bench.whileWaiting(1, () -> bench.key("leader", "pg1"));
         assertThat(bench.run("watch").out())
                 .isEqualTo(
@@ -47,7 +47,7 @@ class WatchCommandTest {
     }
 
     @Test
-    void onATerminalTheScreenIsDrawnAnew() {
+    void on_a_terminal_the_screen_is_drawn_anew() {
         bench.onTerminal();
         bench.whileWaiting(1, () -> bench.key("config", "{\"pause\":true}"));
         String out = bench.run("watch").out();

@@ -26,12 +26,12 @@ class WhyCommandTest {
     private static final List<String> NAMES = List.of("pg0", "pg1", "pg2");
 
     @TempDir Path home;
-    private Bench bench;
+    private CtlFixture bench;
     private final Map<String, FakeMembers> members = new HashMap<>();
 
     @BeforeEach
     void start() throws IOException {
-        bench = new Bench(home).key("leader", "pg2");
+        bench = new CtlFixture(home).key("leader", "pg2");
         bench.time.setWall(Instant.parse("2026-12-26T06:12:30Z"));
         for (String name : NAMES) {
             members.put(name, new FakeMembers());
@@ -73,7 +73,7 @@ class WhyCommandTest {
     }
 
     @Test
-    void theSummaryFitsOneScreenAndDoesNotExpire() {
+    void the_summary_fits_one_screen_and_does_not_expire() {
         String summary = bench.run("why").out();
         Golden.check("why-summary", summary);
         bench.time.setWall(Instant.parse("2027-01-31T00:00:00Z"));
@@ -81,7 +81,7 @@ class WhyCommandTest {
     }
 
     @Test
-    void theListingOptionsShowEveryEntry() {
+    void the_listing_options_show_every_entry() {
         String all = bench.run("why --all").out();
         assertThat(all).startsWith("Leader: pg2 since ").hasLineCount(180);
         assertThat(bench.run("why --since 1d").out()).isEqualTo(all);
@@ -91,7 +91,7 @@ class WhyCommandTest {
     }
 
     @Test
-    void theSelectionDoesNotDependOnSentences() throws IOException {
+    void the_selection_of_entries_does_not_depend_on_their_wording() throws IOException {
         serve(journal -> journal.replaceAll("\"decision\": \"[^\"]*\"", "\"decision\": \"x\""));
         assertThat(bench.run("why").out())
                 .contains("(switchover from pg1)", "pg1: [hand_over] x", "pg2: [promote] x");
@@ -99,7 +99,7 @@ class WhyCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"why", "why --member pg1"})
-    void theWorstCaseFitsOneScreen(String command) throws IOException {
+    void the_worst_case_fits_one_screen(String command) throws IOException {
         serve(journal ->
                 journal.replace(
                         "\"because\": []", "\"because\": [\"a\\nb\", \"c\", \"d\", \"e\"]"));
@@ -114,8 +114,8 @@ class WhyCommandTest {
     }
 
     @Test
-    void withoutALeaderEachMemberGivesItsReasons() {
-        try (Bench leaderless = new Bench(home)) {
+    void without_a_leader_each_member_gives_its_reasons() {
+        try (CtlFixture leaderless = new CtlFixture(home)) {
             leaderless.key("members/pg1", "{\"api_url\":\"API\",\"state\":\"running\"}");
             leaderless.members.answer(
                     REQUEST,
@@ -131,7 +131,7 @@ class WhyCommandTest {
     }
 
     @Test
-    void anAbandonedSwitchoverFollowsTheLeader() {
+    void an_abandoned_switchover_follows_the_leader() {
         member("pg2")
                 .answer(
                         REQUEST,
@@ -148,7 +148,7 @@ class WhyCommandTest {
     }
 
     @Test
-    void recentActionsComeLastAndOnceForEachKind() {
+    void recent_actions_come_last_and_once_for_each_kind() {
         member("pg0")
                 .answer(
                         REQUEST,
@@ -173,7 +173,7 @@ class WhyCommandTest {
     }
 
     @Test
-    void unhealthyMembersFollowTheLeader() {
+    void unhealthy_members_follow_the_leader() {
         publish("pg0", "\"state\":\"running\"");
         bench.key("members/pg1", "{\"state\":\"running\"}");
         assertThat(bench.run("why").out().lines().limit(3))
@@ -184,7 +184,7 @@ class WhyCommandTest {
     }
 
     @Test
-    void theHistorySaysWhetherAChangeWasASwitchover() {
+    void the_history_says_whether_a_change_was_a_switchover() {
         for (String name : List.of("pg0", "pg1", "pg2")) {
             String key = "members/" + name;
             bench.key(key, bench.valueOf(key).replaceFirst("\\{", "{\"software\":\"tamada\","));
@@ -197,7 +197,7 @@ class WhyCommandTest {
     }
 
     @Test
-    void theHistoryDatesALeaderWithoutAJournal() {
+    void the_history_dates_a_leader_without_a_journal() {
         member("pg2").answer(REQUEST, 503, "{}");
         bench.key(
                 "history",

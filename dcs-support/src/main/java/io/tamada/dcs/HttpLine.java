@@ -42,7 +42,7 @@ public final class HttpLine implements AutoCloseable {
     public static final String TOO_LATE = "request timed out";
 
     /// A shorter timeout is no evidence that a connection is dead.
-    private static final Duration DROPPED_AFTER = Duration.ofSeconds(1);
+    private static final Duration RECONNECT_AFTER = Duration.ofSeconds(1);
 
     /// How long an unused thread is kept. An idle member queries its peers several times a minute, and should not need new threads for that.
     private static final Duration THREAD_IDLE = Duration.ofSeconds(90);
@@ -114,18 +114,18 @@ public final class HttpLine implements AutoCloseable {
             throws InterruptedException {
         HttpClient used = client();
         Duration timeout = by.remaining();
-        Reply reply = answered(used, request, body, by);
+        Reply reply = awaitReply(used, request, body, by);
         if (reply instanceof Reply.Silent(String problem, _)
                 && problem.equals(TOO_LATE)
-                && timeout.compareTo(DROPPED_AFTER) >= 0) {
-            leave(used);
+                && timeout.compareTo(RECONNECT_AFTER) >= 0) {
+            replaceClient(used);
         }
         return reply;
     }
 
     /// Sends a long-poll request. A timeout is expected and does not replace the connections.
     public Reply listen(HttpRequest.Builder request, Deadline by) throws InterruptedException {
-        return answered(client(), request, text(Json.LENGTH_MAX), by);
+        return awaitReply(client(), request, text(Json.LENGTH_MAX), by);
     }
 
     /// Starts a request without waiting. The caller must limit its wait and then cancel the result.
@@ -179,18 +179,18 @@ public final class HttpLine implements AutoCloseable {
 
     /// Makes later requests use new connections. Requests in progress may complete.
     public void reconnect() {
-        leave(client());
+        replaceClient(client());
     }
 
     /// Replaces the client. Requests in progress on the old one may complete.
-    private synchronized void leave(HttpClient used) {
+    private synchronized void replaceClient(HttpClient used) {
         if (client.equals(used) && !closed) {
             client = builder.build();
             used.shutdown();
         }
     }
 
-    private Reply answered(
+    private Reply awaitReply(
             HttpClient used, HttpRequest.Builder request, BodyHandler<String> body, Deadline by)
             throws InterruptedException {
         Duration left = by.remaining();
@@ -204,13 +204,13 @@ public final class HttpLine implements AutoCloseable {
         } catch (TimeoutException _) {
             return new Reply.Silent(TOO_LATE, true);
         } catch (ExecutionException e) {
-            return silent(e.getCause());
+            return noResponse(e.getCause());
         } finally {
             response.cancel(true);
         }
     }
 
-    private static Reply.Silent silent(@Nullable Throwable cause) {
+    private static Reply.Silent noResponse(@Nullable Throwable cause) {
         return switch (cause) {
             case ConnectException _, HttpConnectTimeoutException _ ->
                     new Reply.Silent("connection failed", false);

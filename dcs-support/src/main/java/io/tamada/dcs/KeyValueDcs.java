@@ -46,9 +46,9 @@ public final class KeyValueDcs implements DistributedConfigStore {
     private final KeyValueStore store;
     private final OwnName self;
     private final Sessions sessions;
-    private final OwnMember own;
-    private final Ownership ownership = new Ownership();
-    private final ReadCache last = new ReadCache();
+    private final OwnMemberKey memberKey;
+    private final LeaderKeyOwnership ownership = new LeaderKeyOwnership();
+    private final ReadCache readCache = new ReadCache();
     private final LeaderLease lease;
     private final LeaderWrites leaderWrites;
     private final ClusterDecoder decoder;
@@ -77,12 +77,12 @@ public final class KeyValueDcs implements DistributedConfigStore {
         this.self = new OwnName(member);
         this.decoder = decoder;
         this.sessions = new Sessions(store, opening, ttl);
-        this.own = new OwnMember(store, sessions);
+        this.memberKey = new OwnMemberKey(store, sessions);
         this.leaderWrites =
                 new LeaderWrites(
                         store::range,
                         (key, text, when, by) -> store.put(key, text, when, null, by));
-        this.lease = new LeaderLease(store, sessions, own, ownership);
+        this.lease = new LeaderLease(store, sessions, memberKey, ownership);
     }
 
     @Override
@@ -94,19 +94,19 @@ public final class KeyValueDcs implements DistributedConfigStore {
     public ReadResult read(Deadline by) throws InterruptedException {
         long changeCount = ownership.changeCount();
         long at = by.source().nanos();
-        ReadCache.PendingRead pending = last.asked(at);
+        ReadCache.PendingRead pending = readCache.startRead(at);
         return switch (store.range(by)) {
             case KeyValueStore.Range.Seen(var entries) -> {
                 ClusterView view = decoder.decode(entries);
                 leaderWrites.seen(entries);
                 if (view.leader() instanceof LeaderKey.HeldBy(_, _, String session)) {
-                    ownership.seen(session, at, changeCount);
+                    ownership.recordOwner(session, at, changeCount);
                 }
-                pending.answered(view);
+                pending.complete(view);
                 yield new ReadResult.Seen(view);
             }
             case KeyValueStore.Range.Unknown(String problem) -> {
-                last.noResponse();
+                readCache.recordNoResponse();
                 yield new ReadResult.Unknown(problem);
             }
         };
@@ -116,16 +116,16 @@ public final class KeyValueDcs implements DistributedConfigStore {
     /// from the DCS if neither is current or the leader key is free.
     @Override
     public ReadResult readRecent(Deadline by) throws InterruptedException {
-        ClusterView known = known(by.source().nanos());
+        ClusterView known = cachedView(by.source().nanos());
         return known == null || known.leader().isFree() ? read(by) : new ReadResult.Seen(known);
     }
 
-    private @Nullable ClusterView known(long now) {
-        if (!store.capabilities().pushesChanges() || !last.isInTouch()) {
+    private @Nullable ClusterView cachedView(long now) {
+        if (!store.capabilities().pushesChanges() || !readCache.isWatchReliable()) {
             return null;
         }
-        List<Entry> told = store.told(sessions.ttl());
-        return told == null ? last.standing(now, sessions.ttl()) : decoder.decode(told);
+        List<Entry> watched = store.watchedEntries(sessions.ttl());
+        return watched == null ? readCache.validView(now, sessions.ttl()) : decoder.decode(watched);
     }
 
     @Override
@@ -135,27 +135,27 @@ public final class KeyValueDcs implements DistributedConfigStore {
         String text = ClusterCodec.encode(entry);
         if (entry instanceof DcsEntry.Member(var status)) {
             self.require(status.name());
-            return noted(own.write(key, text, when, by));
+            return invalidateCache(memberKey.write(key, text, when, by));
         }
-        return noted(
+        return invalidateCache(
                 LeaderWrites.covers(key, when)
                         ? leaderWrites.overwrite(key, text, by)
                         : store.put(key, text, when, null, by));
     }
 
     /// Invalidates the cached read, which does not include this client's own write.
-    private WriteResult noted(WriteResult result) {
-        last.outdated();
+    private WriteResult invalidateCache(WriteResult result) {
+        readCache.invalidate();
         if (result instanceof WriteResult.Unknown) {
-            last.noResponse();
+            readCache.recordNoResponse();
         }
         return result;
     }
 
-    private LeaseResult noted(LeaseResult result) {
-        last.outdated();
+    private LeaseResult invalidateCache(LeaseResult result) {
+        readCache.invalidate();
         if (result instanceof LeaseResult.Unknown) {
-            last.noResponse();
+            readCache.recordNoResponse();
         }
         return result;
     }
@@ -163,9 +163,9 @@ public final class KeyValueDcs implements DistributedConfigStore {
     @Override
     public WriteResult delete(DcsKey key, Precondition when, Deadline by)
             throws InterruptedException {
-        WriteResult result = noted(store.remove(KeyPaths.key(key), when, by));
+        WriteResult result = invalidateCache(store.remove(KeyPaths.key(key), when, by));
         if (self.is(key) && !(result instanceof WriteResult.Refused)) {
-            own.withdrawn();
+            memberKey.recordDeletion();
         }
         return result;
     }
@@ -178,7 +178,7 @@ public final class KeyValueDcs implements DistributedConfigStore {
         if (result instanceof LeaseResult.Granted) {
             leaderWrites.leadsAs(request.holder());
         }
-        return noted(result);
+        return invalidateCache(result);
     }
 
     @Override
@@ -188,31 +188,31 @@ public final class KeyValueDcs implements DistributedConfigStore {
         boolean unchanged =
                 result instanceof LeaseResult.Granted(LeaseGrant now)
                         && now.revision().equals(renewal.held().revision());
-        return unchanged ? result : noted(result);
+        return unchanged ? result : invalidateCache(result);
     }
 
     @Override
     public WriteResult releaseLeader(LeaseGrant held, Deadline by) throws InterruptedException {
         self.require(held.holder());
         leaderWrites.leadsAs(null);
-        return noted(lease.release(held, by));
+        return invalidateCache(lease.release(held, by));
     }
 
     @Override
     public WriteResult keepSession(Duration ttl, Deadline by) throws InterruptedException {
         self.required();
         return switch (kept(ttl, by)) {
-            case SessionResult.Granted(Session now) -> settled(now, by);
-            case SessionResult.NotOwner(Session now, _) -> settled(now, by);
+            case SessionResult.Granted(Session now) -> moveMemberKey(now, by);
+            case SessionResult.NotOwner(Session now, _) -> moveMemberKey(now, by);
             case SessionResult.Lost(String reason) -> new WriteResult.Refused(reason);
-            case SessionResult.Unknown(String problem) -> noted(new WriteResult.Unknown(problem));
+            case SessionResult.Unknown(String problem) -> invalidateCache(new WriteResult.Unknown(problem));
         };
     }
 
     private SessionResult kept(Duration ttl, Deadline by) throws InterruptedException {
         Session session = sessions.current();
-        if (session == null || (!sessions.serves(ttl) && !lease.isBoundTo(session))) {
-            return sessions.fresh(ttl, by);
+        if (session == null || (!sessions.isOpenFor(ttl) && !lease.isBoundTo(session))) {
+            return sessions.renewOrOpen(ttl, by);
         }
         SessionResult renewed =
                 lease.isBoundTo(session)
@@ -224,8 +224,8 @@ public final class KeyValueDcs implements DistributedConfigStore {
         return renewed;
     }
 
-    private WriteResult settled(Session session, Deadline by) throws InterruptedException {
-        return own.settle(session, by)
+    private WriteResult moveMemberKey(Session session, Deadline by) throws InterruptedException {
+        return memberKey.moveToSession(session, by)
                 ? new WriteResult.Applied(new Revision(session.id()))
                 : new WriteResult.Refused(
                         "the DCS session was replaced; the member key must be written again");
@@ -233,7 +233,7 @@ public final class KeyValueDcs implements DistributedConfigStore {
 
     @Override
     public WriteResult deleteCluster(Deadline by) throws InterruptedException {
-        return noted(store.removeAll(by));
+        return invalidateCache(store.removeAll(by));
     }
 
     @Override
@@ -253,13 +253,13 @@ public final class KeyValueDcs implements DistributedConfigStore {
 
     @Override
     public Subscription watch(WakeUps wakeUps) {
-        Subscription own = store.watch(ownership.observing(last.observing(wakeUps)));
+        Subscription own = store.watch(ownership.observing(readCache.observing(wakeUps)));
         AtomicBoolean over = new AtomicBoolean();
         return () -> {
             own.close();
             if (over.compareAndSet(false, true)) {
                 ownership.watchEnded();
-                last.watchEnded();
+                readCache.watchEnded();
             }
         };
     }

@@ -37,9 +37,9 @@ public interface KeyValueStore extends AutoCloseable {
     /// result includes every write of this client, and all other writes except those whose events
     /// are still in transit.
     ///
-    /// @param within the maximum time since the cache was last known to be complete
+    /// @param maxAge the maximum time since the cache was last known to be complete
     /// @return null if the caller must use [#range]
-    default @Nullable List<Entry> told(Duration within) {
+    default @Nullable List<Entry> watchedEntries(Duration maxAge) {
         return null;
     }
 
@@ -85,7 +85,7 @@ public interface KeyValueStore extends AutoCloseable {
 
     /// Whether [#renewSession] needs a separate request to check `ownedKey`. If so, the check is
     /// requested only when the key may have changed.
-    default boolean looksAfterKeysApart() {
+    default boolean checksOwnerSeparately() {
         return false;
     }
 

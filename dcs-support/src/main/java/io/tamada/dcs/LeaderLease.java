@@ -34,18 +34,18 @@ final class LeaderLease {
 
     private final KeyValueStore store;
     private final Sessions sessions;
-    private final OwnMember own;
-    private final Ownership ownership;
+    private final OwnMemberKey memberKey;
+    private final LeaderKeyOwnership ownership;
     private volatile @Nullable String boundTo;
 
     /// The sessions, by ID, to which a move was requested since the last grant or refusal. Any of
     /// them may own the key.
     private final Map<String, Session> destinations = new ConcurrentHashMap<>();
 
-    LeaderLease(KeyValueStore store, Sessions sessions, OwnMember own, Ownership ownership) {
+    LeaderLease(KeyValueStore store, Sessions sessions, OwnMemberKey own, LeaderKeyOwnership ownership) {
         this.store = store;
         this.sessions = sessions;
-        this.own = own;
+        this.memberKey = own;
         this.ownership = ownership;
     }
 
@@ -57,14 +57,14 @@ final class LeaderLease {
 
     LeaseResult acquire(LeaseRequest request, Deadline by) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
-            SessionResult fresh = sessions.fresh(request.ttl(), by);
+            SessionResult fresh = sessions.renewOrOpen(request.ttl(), by);
             if (!(fresh instanceof SessionResult.Granted(Session session))) {
                 return failed(fresh);
             }
             Precondition when =
                     switch (request.mode()) {
                         case IF_FREE -> Precondition.absent();
-                        case TAKE -> asItIs(by);
+                        case TAKE -> currentPrecondition(by);
                     };
             if (when == null) {
                 return new LeaseResult.Unknown("cannot read the leader key");
@@ -77,16 +77,16 @@ final class LeaderLease {
                 }
             } else if (put instanceof WriteResult.Refused
                     && request.mode() == LeaseRequest.Mode.IF_FREE) {
-                return remembered(reclaim(request.holder(), session, null, by), by);
+                return recordResult(reclaim(request.holder(), session, null, by), by);
             }
-            return remembered(result(put, request.holder(), session), by);
+            return recordResult(result(put, request.holder(), session), by);
         }
     }
 
     /// Returns the precondition for overwriting the key in its current state, or null if the key
     /// cannot be read. A delayed unconditional write could overwrite another holder long after the
     /// call.
-    private @Nullable Precondition asItIs(Deadline by) throws InterruptedException {
+    private @Nullable Precondition currentPrecondition(Deadline by) throws InterruptedException {
         return switch (store.range(by)) {
             case Range.Unknown _ -> null;
             case Range.Seen(List<Entry> entries) -> {
@@ -168,29 +168,29 @@ final class LeaderLease {
         LeaseGrant held = renewal.held();
         Session session = sessions.current();
         if (session == null && destinations.isEmpty()) {
-            return remembered(
+            return recordResult(
                     new LeaseResult.Refused("the DCS session of the leader lease no longer exists"),
                     by);
         }
         if (session == null || !session.id().equals(held.session())) {
-            return remembered(rebound(renewal, by), by);
+            return recordResult(renewAfterSessionChange(renewal, by), by);
         }
-        LeaseResult prolonged = prolonged(held, session, by);
-        if (prolonged instanceof LeaseResult.Granted && !sessions.serves(renewal.ttl())) {
-            return remembered(moved(renewal, prolonged, by), by);
+        LeaseResult renewed = renewInSession(held, session, by);
+        if (renewed instanceof LeaseResult.Granted && !sessions.isOpenFor(renewal.ttl())) {
+            return recordResult(moveToNewSession(renewal, renewed, by), by);
         }
-        return remembered(prolonged, by);
+        return recordResult(renewed, by);
     }
 
-    private LeaseResult prolonged(LeaseGrant held, Session session, Deadline by)
+    private LeaseResult renewInSession(LeaseGrant held, Session session, Deadline by)
             throws InterruptedException {
-        boolean certain = store.looksAfterKeysApart() && ownership.isCertain(session, by.source());
+        boolean certain = store.checksOwnerSeparately() && ownership.isCertain(session, by.source());
         long changeCount = ownership.changeCount();
         long at = by.source().nanos();
         return switch (store.renewSession(session, certain ? null : KEY, by)) {
             case SessionResult.Granted(Session now) -> {
                 if (!certain) {
-                    ownership.seen(now.id(), at, changeCount);
+                    ownership.recordOwner(now.id(), at, changeCount);
                 }
                 yield granted(held.holder(), held.revision(), now);
             }
@@ -205,11 +205,11 @@ final class LeaderLease {
 
     /// Moves the key atomically to a new session with the new TTL. If the DCS opens no session, the
     /// lease keeps its current TTL.
-    private LeaseResult moved(LeaseRenewal renewal, LeaseResult prolonged, Deadline by)
+    private LeaseResult moveToNewSession(LeaseRenewal renewal, LeaseResult renewed, Deadline by)
             throws InterruptedException {
         LeaseGrant held = renewal.held();
-        if (!(sessions.fresh(renewal.ttl(), by) instanceof SessionResult.Granted(Session next))) {
-            return prolonged;
+        if (!(sessions.renewOrOpen(renewal.ttl(), by) instanceof SessionResult.Granted(Session next))) {
+            return renewed;
         }
         WriteResult put = move(held.holder(), held.revision(), next, by);
         // An earlier move whose response was lost may have changed the revision, so read the key.
@@ -219,9 +219,9 @@ final class LeaderLease {
     }
 
     /// Handles a replaced session when it is unknown whether the key moved to the new one.
-    private LeaseResult rebound(LeaseRenewal renewal, Deadline by) throws InterruptedException {
+    private LeaseResult renewAfterSessionChange(LeaseRenewal renewal, Deadline by) throws InterruptedException {
         LeaseGrant held = renewal.held();
-        SessionResult fresh = sessions.fresh(renewal.ttl(), by);
+        SessionResult fresh = sessions.renewOrOpen(renewal.ttl(), by);
         if (fresh instanceof SessionResult.Granted(Session session)) {
             return reclaim(held.holder(), session, held.session(), by);
         }
@@ -245,17 +245,17 @@ final class LeaderLease {
         boundTo = null;
         WriteResult result = new WriteResult.Unknown("interrupted");
         try {
-            result = released(held, by);
+            result = deleteOwnedKey(held, by);
         } finally {
             destinations.clear();
             if (result instanceof WriteResult.Unknown) {
-                sessions.giveUp();
+                sessions.abandon();
             }
         }
         return result;
     }
 
-    private WriteResult released(LeaseGrant held, Deadline by) throws InterruptedException {
+    private WriteResult deleteOwnedKey(LeaseGrant held, Deadline by) throws InterruptedException {
         WriteResult result = store.removeOwned(KEY, new Session(held.session(), held.ttl()), by);
         Map<String, Session> others = new HashMap<>(destinations);
         Session current = sessions.current();
@@ -271,7 +271,7 @@ final class LeaderLease {
         return result;
     }
 
-    private LeaseResult remembered(LeaseResult result, Deadline by) throws InterruptedException {
+    private LeaseResult recordResult(LeaseResult result, Deadline by) throws InterruptedException {
         switch (result) {
             case LeaseResult.Granted(LeaseGrant grant) -> {
                 boundTo = grant.session();
@@ -280,7 +280,7 @@ final class LeaderLease {
                 if (session != null && session.id().equals(grant.session())) {
                     // If the move fails now, the next write or [KeyValueDcs#keepSession] retries
                     // it.
-                    own.settle(session, by);
+                    memberKey.moveToSession(session, by);
                 }
             }
             case LeaseResult.Refused _ -> {

@@ -39,7 +39,7 @@ public final class LeaderWrites {
 
     private final Read read;
     private final Write write;
-    private final Map<String, Precondition> unchanged = new ConcurrentHashMap<>();
+    private final Map<String, Precondition> preconditions = new ConcurrentHashMap<>();
     private volatile @Nullable MemberName holder;
 
     public LeaderWrites(Read read, Write write) {
@@ -73,7 +73,7 @@ public final class LeaderWrites {
             return;
         }
         for (String key : KEYS) {
-            unchanged.put(
+            preconditions.put(
                     key,
                     entries.stream()
                             .filter(entry -> entry.key().equals(key))
@@ -86,10 +86,10 @@ public final class LeaderWrites {
     /// Writes the key, or refuses if another leader may have written it since.
     public WriteResult overwrite(String key, String text, Deadline by) throws InterruptedException {
         while (true) {
-            Precondition when = unchanged.getOrDefault(key, Precondition.absent());
+            Precondition when = preconditions.getOrDefault(key, Precondition.absent());
             WriteResult result = write.put(key, text, when, by);
             if (result instanceof WriteResult.Applied applied) {
-                unchanged.put(key, Precondition.at(applied.revision()));
+                preconditions.put(key, Precondition.at(applied.revision()));
             }
             if (!(result instanceof WriteResult.Refused)
                     || !(read.range(by) instanceof Range.Seen(List<Entry> entries))) {
@@ -97,7 +97,7 @@ public final class LeaderWrites {
             }
             seen(entries);
             // With the same revision, the write would be refused again.
-            if (when.equals(unchanged.get(key)) || by.hasPassed()) {
+            if (when.equals(preconditions.get(key)) || by.hasPassed()) {
                 return result;
             }
         }

@@ -15,18 +15,18 @@ final class ReadCache {
 
     /// @param changeCount the change counter when the read started
     /// @param failures the number of calls without a response when the read started
-    private record Answer(ClusterView view, long atNanos, long changeCount, long failures) {}
+    private record CachedRead(ClusterView view, long atNanos, long changeCount, long failures) {}
 
     private final AtomicInteger watching = new AtomicInteger();
     private final AtomicLong changeCount = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
-    private volatile @Nullable Answer last;
+    private volatile @Nullable CachedRead last;
 
     /// Wraps a listener so that its hints also invalidate the cache.
     WakeUps observing(WakeUps wakeUps) {
         watching.incrementAndGet();
         return hint -> {
-            outdated();
+            invalidate();
             wakeUps.wake(hint);
         };
     }
@@ -37,42 +37,42 @@ final class ReadCache {
     }
 
     /// Records that a key has changed or may have changed.
-    void outdated() {
+    void invalidate() {
         changeCount.incrementAndGet();
     }
 
     /// Records a call without a response, which invalidates earlier reads and watch data.
-    void noResponse() {
+    void recordNoResponse() {
         failures.incrementAndGet();
     }
 
     /// Records the start of a full read.
-    PendingRead asked(long atNanos) {
-        long heard = changeCount.get();
-        long unanswered = failures.get();
-        return view -> last = new Answer(view, atNanos, heard, unanswered);
+    PendingRead startRead(long atNanos) {
+        long changesAtStart = changeCount.get();
+        long failuresAtStart = failures.get();
+        return view -> last = new CachedRead(view, atNanos, changesAtStart, failuresAtStart);
     }
 
     /// Receives the result of a full read.
     @FunctionalInterface
     interface PendingRead {
-        void answered(ClusterView view);
+        void complete(ClusterView view);
     }
 
     /// Whether a watch is active and every call since the last full read got a response.
-    boolean isInTouch() {
-        Answer answer = last;
-        return answer != null && watching.get() > 0 && answer.failures() == failures.get();
+    boolean isWatchReliable() {
+        CachedRead cached = last;
+        return cached != null && watching.get() > 0 && cached.failures() == failures.get();
     }
 
     /// Returns the last read, or null if it is no longer valid.
-    @Nullable ClusterView standing(long now, Duration within) {
-        Answer answer = last;
-        return answer != null
-                        && isInTouch()
-                        && answer.changeCount() == changeCount.get()
-                        && now - answer.atNanos() < within.toNanos()
-                ? answer.view()
+    @Nullable ClusterView validView(long now, Duration maxAge) {
+        CachedRead cached = last;
+        return cached != null
+                        && isWatchReliable()
+                        && cached.changeCount() == changeCount.get()
+                        && now - cached.atNanos() < maxAge.toNanos()
+                ? cached.view()
                 : null;
     }
 }

@@ -40,7 +40,7 @@ final class Sessions {
     }
 
     /// True if there is a session, it was opened for this TTL, and no reload has outdated it.
-    boolean serves(Duration wanted) {
+    boolean isOpenFor(Duration wanted) {
         Open now = open.get();
         return now != null && now.wanted().equals(wanted) && !store.isOutdated(now.session());
     }
@@ -54,39 +54,39 @@ final class Sessions {
     }
 
     /// Abandons the session and lets it expire. The next call opens a new one.
-    void giveUp() {
+    void abandon() {
         open.set(null);
     }
 
     /// Returns the current session without renewing it, or opens one.
-    SessionResult any(Deadline by) throws InterruptedException {
+    SessionResult currentOrOpen(Deadline by) throws InterruptedException {
         Session now = current();
-        return now == null ? opened(ttl, by) : new SessionResult.Granted(now);
+        return now == null ? openUnderLock(ttl, by) : new SessionResult.Granted(now);
     }
 
     /// Returns a session whose TTL starts with this call: the current one renewed, or a new one.
-    SessionResult fresh(Duration wanted, Deadline by) throws InterruptedException {
+    SessionResult renewOrOpen(Duration wanted, Deadline by) throws InterruptedException {
         ttl = wanted;
         Session now = current();
-        if (now == null || !serves(wanted)) {
-            return opened(wanted, by);
+        if (now == null || !isOpenFor(wanted)) {
+            return openUnderLock(wanted, by);
         }
         SessionResult renewed = store.renewSession(now, null, by);
         if (renewed instanceof SessionResult.Lost) {
             forget(now);
-            return opened(wanted, by);
+            return openUnderLock(wanted, by);
         }
         return renewed;
     }
 
     /// Opens a session. If a concurrent call has opened one, renews that instead.
-    private SessionResult opened(Duration wanted, Deadline by) throws InterruptedException {
+    private SessionResult openUnderLock(Duration wanted, Deadline by) throws InterruptedException {
         if (!opening.tryLock(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
             return new SessionResult.Unknown("another call is still opening the DCS session");
         }
         try {
             Session now = current();
-            if (now != null && serves(wanted)) {
+            if (now != null && isOpenFor(wanted)) {
                 return store.renewSession(now, null, by);
             }
             SessionResult result = store.openSession(wanted, by);

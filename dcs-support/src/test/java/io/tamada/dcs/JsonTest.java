@@ -44,7 +44,7 @@ class JsonTest {
     }
 
     @Test
-    void of_a_name_given_twice_the_last_value_counts() {
+    void a_duplicate_name_keeps_its_last_value() {
         assertThat(Json.parse("{\"a\":1,\"a\":2}")).isEqualTo(Map.of("a", 2L));
     }
 
@@ -75,14 +75,14 @@ class JsonTest {
                 "{\"a\" 1}",
                 "]"
             })
-    void what_is_not_json_is_refused(String text) {
+    void invalid_json_is_refused(String text) {
         assertThatExceptionOfType(JsonException.class)
                 .isThrownBy(() -> Json.parse(text))
                 .withMessageStartingWith("JSON: ");
     }
 
     @Test
-    void an_error_tells_the_place_and_not_the_content() {
+    void an_error_gives_the_position_and_not_the_content() {
         assertThatExceptionOfType(JsonException.class)
                 .isThrownBy(() -> Json.parse("{\"password\":\"hunter2\",\"b\":[1,x]}"))
                 .withMessageContaining("$.b[1]")
@@ -110,7 +110,7 @@ class JsonTest {
     }
 
     @Test
-    void an_object_is_told_from_everything_else() {
+    void parse_object_rejects_other_values() {
         assertThat(Json.parseObject("{\"a\":null}")).containsEntry("a", null);
         assertThatExceptionOfType(JsonException.class)
                 .isThrownBy(() -> Json.parseObject("[]"))
@@ -118,7 +118,7 @@ class JsonTest {
     }
 
     @Test
-    void there_are_two_ways_to_print() {
+    void json_is_printed_compact_or_with_spaces() {
         Object tree = Json.parse("{\"a\" : [1, 2.0, null], \"b\" : {}}");
         assertThat(Json.compact(tree)).isEqualTo("{\"a\":[1,2.0,null],\"b\":{}}");
         assertThat(Json.spaced(tree)).isEqualTo("{\"a\": [1, 2.0, null], \"b\": {}}");
@@ -151,7 +151,7 @@ class JsonTest {
     }
 
     @Test
-    void what_no_tree_is_made_of_is_not_printed() {
+    void unsupported_values_are_not_printed() {
         assertThatExceptionOfType(IllegalArgumentException.class)
                 .isThrownBy(() -> Json.compact(Double.NaN));
         assertThatExceptionOfType(IllegalArgumentException.class)
@@ -159,7 +159,7 @@ class JsonTest {
     }
 
     @Test
-    void what_was_printed_reads_back() {
+    void printed_json_parses_to_the_same_tree() {
         Random random = new Random(42);
         for (int i = 0; i < 2_000; i++) {
             Object tree = tree(random, 4);

@@ -30,7 +30,7 @@ class KeyPathsTest {
     }
 
     @Test
-    void a_group_is_one_more_folder() {
+    void a_citus_group_adds_a_path_segment() {
         assertThat(KeyPaths.of("/service", "demo", 0).base()).isEqualTo("/service/demo/0");
     }
 
@@ -42,7 +42,7 @@ class KeyPathsTest {
     }
 
     @Test
-    void what_lies_elsewhere_has_no_relative_key() {
+    void a_path_outside_the_cluster_has_no_relative_key() {
         KeyPaths paths = KeyPaths.of("/service", "demo", null);
         assertThat(paths.relative("/service/demo2/leader")).isNull();
         assertThat(paths.relative("/service/demo/")).isNull();
@@ -71,7 +71,7 @@ class KeyPathsTest {
                 "",
                 "other"
             })
-    void what_is_not_a_key_is_passed_over(String key) {
+    void unknown_keys_are_ignored(String key) {
         assertThat(KeyPaths.parse(key)).isNull();
     }
 
@@ -105,7 +105,7 @@ class KeyPathsTest {
     }
 
     @Test
-    void onlyTheInitializeKeyAndMemberKeysShowACluster() {
+    void only_the_initialize_key_and_member_keys_show_a_cluster() {
         assertThat(KeyPaths.clusterOf("service/", "/service/demo/initialize"))
                 .contains(new ClusterId("demo", null));
         assertThat(KeyPaths.clusterOf("/service", "/service/demo/members/initialize"))

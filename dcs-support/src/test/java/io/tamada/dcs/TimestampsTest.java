@@ -49,12 +49,12 @@ class TimestampsTest {
                 "2050-01-01 13:00 PM UTC",
                 "12345678901234567890"
             })
-    void what_is_no_moment_is_nothing(String text) {
+    void an_invalid_timestamp_is_not_parsed(String text) {
         assertThat(Timestamps.parse(text)).isEmpty();
     }
 
     @Test
-    void a_moment_without_zone_is_not_guessed_at() {
+    void a_missing_time_zone_is_not_guessed() {
         assertThat(Timestamps.parse("2050-01-01T12:00:00")).isEmpty();
         assertThat(Timestamps.lacksZone("2050-01-01T12:00:00")).isTrue();
         assertThat(Timestamps.lacksZone("2050-01-01T12:00:00Z")).isFalse();
@@ -62,7 +62,7 @@ class TimestampsTest {
     }
 
     @Test
-    void fractions_count() {
+    void fractions_of_a_second_are_kept() {
         assertThat(Timestamps.parse("2026-11-23T18:03:47.198008+00:00"))
                 .hasValue(Instant.parse("2026-11-23T18:03:47.198008Z"));
         assertThat(Timestamps.parse("2026-11-23 18:03:47,5Z"))
@@ -70,7 +70,7 @@ class TimestampsTest {
     }
 
     @Test
-    void moments_are_printed_as_python_prints_them() {
+    void timestamps_are_printed_as_python_prints_them() {
         Instant moment = Instant.parse("2026-11-23T18:01:43.384040Z");
         assertThat(Timestamps.iso(moment)).isEqualTo("2026-11-23T18:01:43.384040+00:00");
         assertThat(Timestamps.sql(moment)).isEqualTo("2026-11-23 18:01:43.384040+00:00");

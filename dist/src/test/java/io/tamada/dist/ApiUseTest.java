@@ -23,7 +23,7 @@ class ApiUseTest {
     private static final Set<String> PACKAGES = Set.of("io.tamada.client", "io.tamada.node");
 
     @Test
-    void everyPublicMethodIsCalledByATestOrACommand() {
+    void every_public_method_is_called_by_a_test_or_a_command() {
         List<Path> callers = new ArrayList<>();
         List<Path> libraries = new ArrayList<>();
         for (SourceTree.Module module : SourceTree.modules()) {

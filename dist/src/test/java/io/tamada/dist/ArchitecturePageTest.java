@@ -21,7 +21,7 @@ class ArchitecturePageTest {
     private static final Path PAGE = SourceTree.TOP.resolve("docs/internals/architecture.md");
 
     @Test
-    void itListsEveryAction() throws IOException {
+    void the_page_lists_every_action() throws IOException {
         assertTable(
                 "| ID | The agent will | When | In a pause |\n|---|---|---|---|\n",
                 Stream.of(Action.values())
@@ -37,7 +37,7 @@ class ArchitecturePageTest {
     }
 
     @Test
-    void itNamesTheOwnerOfEveryFile() throws IOException {
+    void the_page_names_the_owner_of_every_file() throws IOException {
         Map<String, String> files =
                 Stream.of(SideFile.values())
                         .collect(
@@ -55,7 +55,7 @@ class ArchitecturePageTest {
 
     /// The journal has both.
     @Test
-    void noActionHasTheIdOfARule() {
+    void no_action_has_the_id_of_a_rule() {
         assertThat(Stream.of(Action.values()).map(Action::id))
                 .doesNotContainAnyElementsOf(Stream.of(Rule.values()).map(Rule::label).toList());
     }

@@ -224,7 +224,7 @@ class ArchitectureTest {
             Set.of(
                     // Fencing.
                     "Postmaster.quit",
-                    "Postmaster.endHeld",
+                    "Postmaster.stopTracked",
                     "Postmaster.killAll",
                     // The stop that the policy has ordered, and that of a temporary server.
                     "ServerStop.shutDown",
@@ -234,7 +234,7 @@ class ArchitectureTest {
     /// read and write its files and log in to PostgreSQL, and know nothing of a cluster.
     private static final String PLUMBING_OF_TAMADACTL =
             "io\\.tamada\\.(configuration\\.(launch\\.\\w+|ConfigurationReader|GivenSettings|Findings|Diagnostic"
-                    + "|PlacedDocument|Yaml(Reader|Writer)|PythonText)"
+                    + "|LocatedDocument|Yaml(Reader|Writer)|PythonText)"
                     + "|io\\.(file|libpq)\\.\\w+|ha\\.limits\\.Input)";
 
     private static final String DELETE_FILE = "(Files?|SecureDirectoryStream)\\.delete.*";
@@ -243,13 +243,13 @@ class ArchitectureTest {
     private static final Set<String> DELETE_DIRECTLY =
             Set.of(
                     // The agent's own temporary files, and the files of initdb in an upgrade.
-                    "Outbox.removeAll",
+                    "StagingDirectory.removeAll",
                     "SavedWal.save",
                     "SavedWal.write",
                     "LogicalSlotCopy.create",
                     "TrialStart.rules",
                     "UpgradeCheck.removeScratch",
-                    "OwnFiles.carry",
+                    "UserFiles.carryOver",
                     "PgUpgrade.run",
                     // Copies of certificates, and what has taken a certificate's place.
                     "HostFiles.copyTo",
@@ -258,8 +258,8 @@ class ArchitectureTest {
                     "HostFiles.restore",
                     // The last step of a move.
                     "DataRemoval.moveTree",
-                    "KeptData.bringBack",
-                    "Trees.link",
+                    "RolledBackData.bringBack",
+                    "UpgradeFileOperations.link",
                     // Signal files, lock files and placeholders.
                     "DataStore.deleteInherited",
                     "HistoryFiles.removePlaceholder",
@@ -287,14 +287,14 @@ class ArchitectureTest {
     }
 
     @Test
-    void everyModuleIsInTheTable() {
+    void every_module_is_in_the_table() {
         assertThat(SourceTree.modules().stream().map(SourceTree.Module::name))
                 .filteredOn(folder -> !WITHOUT_CODE.contains(folder))
                 .containsExactlyInAnyOrderElementsOf(MODULES.keySet());
     }
 
     @Test
-    void pomsDeclareTheArrowsOfTheTableAndNoOthers() {
+    void poms_declare_exactly_the_dependencies_of_the_table() {
         for (SourceTree.Module module : codeModules()) {
             for (Pom.Dependency dependency : module.pom().dependencies()) {
                 if (!dependency.groupId().equals("io.tamada")
@@ -313,7 +313,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void codeLivesInThePackageOfItsModule() {
+    void code_lives_in_the_package_of_its_module() {
         List<String> packages = codeModules().stream().map(SourceTree.Module::packageName).toList();
         assertThat(packages).doesNotHaveDuplicates();
         CODE.forEach((module, code) ->
@@ -325,7 +325,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void codeFollowsTheArrowsBetweenModules() {
+    void code_uses_only_the_allowed_module_dependencies() {
         Map<String, SourceTree.Module> homes = new HashMap<>();
         CODE.forEach((module, code) -> code.forEach(type -> homes.put(type.getName(), module)));
         CODE.forEach((module, code) -> {
@@ -347,7 +347,7 @@ class ArchitectureTest {
 
     /// What an operator can do, a program can then do, and each test of a command tests the API.
     @Test
-    void tamadactlReachesAClusterOnlyThroughThePublicClient() throws IOException {
+    void tamadactl_reaches_a_cluster_only_through_the_public_client() throws IOException {
         JavaClasses tool = code("ctl-cli");
         Set<String> exported = PublicApi.types();
         assertThat(
@@ -369,7 +369,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theCoreUsesNothingButTheJdk() {
+    void the_core_uses_nothing_but_the_jdk() {
         classes()
                 .should()
                 .onlyDependOnClassesThat(
@@ -378,7 +378,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void packagesOfTheCoreFollowTheirArrows() {
+    void packages_of_the_core_use_only_their_allowed_dependencies() {
         JavaClasses core = core();
         assertThat(
                         core.stream()
@@ -406,7 +406,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void packagesOfThePostgresManagerAreLayered() {
+    void packages_of_the_postgres_manager_are_layered() {
         String root = "io.tamada.pg";
         JavaClasses code = code("pg-manager");
         List<String> layers = POSTGRES_LAYERS.stream().map(name -> root + "." + name).toList();
@@ -433,7 +433,7 @@ class ArchitectureTest {
     /// A bootstrap, a clone and a rewind prepare the files of a copy before its first start, and
     /// the first login to a restored server needs a temporary rule.
     @Test
-    void onlyTheConfigurationWritesTheServersFiles() {
+    void only_the_configuration_writes_the_servers_files() {
         String root = "io.tamada.pg.";
         Pattern writing =
                 Pattern.compile(
@@ -465,7 +465,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theIdentityInACertificateIsIndependentOfTls() {
+    void the_identity_in_a_certificate_is_independent_of_tls() {
         noClasses()
                 .that()
                 .resideInAPackage("io.tamada.io.host")
@@ -477,7 +477,7 @@ class ArchitectureTest {
 
     /// Values, and the pure plans that the simulator runs, may be used as well.
     @Test
-    void aSubjectOfThePostgresManagerIsUsedThroughItsEntryClass() {
+    void a_subject_of_the_postgres_manager_is_used_through_its_entry_class() {
         assertThat(
                         code("pg-manager").stream()
                                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
@@ -501,7 +501,7 @@ class ArchitectureTest {
 
     /// The executor checks the pause, and writes the journal.
     @Test
-    void onlyTheExecutorDropsSlotsAndEndsSessions() {
+    void only_the_executor_drops_slots_and_ends_sessions() {
         Pattern call =
                 Pattern.compile(
                         "pg_(drop_replication_slot|terminate_backend|cancel_backend)\\([^)]|DROP_REPLICATION_SLOT");
@@ -521,13 +521,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheExecutorAndFencingKillProcesses() {
+    void only_the_executor_and_fencing_kill_processes() {
         assertThat(outsideEffects(KILL)).containsExactlyInAnyOrderElementsOf(KILL_DIRECTLY);
     }
 
     /// The owner of a side file may delete single files, unless it owns the data too.
     @Test
-    void onlyTheExecutorDeletesData() {
+    void only_the_executor_deletes_data() {
         Set<String> deleting = outsideEffects(DELETE_FILE);
         Stream.of(SideFile.values())
                 .map(SideFile::owner)
@@ -539,7 +539,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void aLookKillsNothingAndPerformsNoAction() {
+    void observing_postgres_kills_nothing_and_performs_no_action() {
         List<CallGraph.Use> look = postgresCalls.from("PostgresManager.look");
         assertThat(users(look, "SqlProbe.ask")).isNotEmpty();
         assertThat(users(look, KILL + "|Actions.perform|" + DELETE_TREE)).isEmpty();
@@ -562,7 +562,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheAgentReachesTheMachinery() {
+    void only_the_agent_uses_the_runtime_package() {
         DescribedPredicate<JavaClass> agent =
                 DescribedPredicate.describe(
                         "be the agent", type -> type.getName().startsWith(AGENT));
@@ -581,7 +581,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheLeaseKeeperCreatesProofOfLeadership() {
+    void only_the_lease_keeper_creates_proof_of_leadership() {
         assertThat(
                         accessesInProduct(access ->
                                 access.getName().equals("<init>")
@@ -592,7 +592,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theLayersOfThePolicyUseOnlyThoseBelowThem() {
+    void the_layers_of_the_policy_use_only_those_below_them() {
         noClasses()
                 .that()
                 .resideInAPackage(POLICY + ".state")
@@ -622,7 +622,7 @@ class ArchitectureTest {
 
     /// Each file can then be understood from the files below it.
     @Test
-    void theFilesOfThePolicyFormNoCycle() {
+    void the_files_of_the_policy_form_no_cycle() {
         SliceAssignment files =
                 new SliceAssignment() {
                     @Override
@@ -642,7 +642,7 @@ class ArchitectureTest {
 
     /// Rules call the transitions of a state; none builds one.
     @Test
-    void eachPartOfThePolicysMemoryIsBuiltOnlyByItsOwnType() {
+    void each_part_of_the_policys_memory_is_built_only_by_its_own_type() {
         assertThat(core().get(Memory.class).getFields().stream().map(JavaField::getRawType))
                 .isNotEmpty()
                 .allSatisfy(state ->
@@ -656,7 +656,7 @@ class ArchitectureTest {
 
     /// The policy is a pure function: whatever it knows, it was given.
     @Test
-    void thePolicyHasNoClockThreadFileLoggerOrChance() {
+    void the_policy_uses_no_clock_thread_file_logger_or_randomness() {
         DescribedPredicate<JavaClass> effects =
                 resideInAnyPackage(
                                 "java.io..",
@@ -701,7 +701,7 @@ class ArchitectureTest {
 
     /// An application can occupy the JVM's shared threads.
     @Test
-    void oneFactoryMakesAllThreads() {
+    void one_factory_makes_all_threads() {
         assertThat(accessesInProduct(ArchitectureTest::usesForeignThreads))
                 .as("use PlatformThreads, and give each asynchronous call an executor")
                 .isEmpty();
@@ -709,7 +709,7 @@ class ArchitectureTest {
 
     /// An application can replace it, even with one that trusts every server.
     @Test
-    void theJvmsDefaultTlsContextIsNotUsed() {
+    void the_jvms_default_tls_context_is_not_used() {
         assertThat(
                         accessesInProduct(access ->
                                 access.getTargetOwner().getPackageName().equals("javax.net.ssl")
@@ -763,7 +763,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void noBackendIsNamedOutsideItsModule() {
+    void no_backend_is_named_outside_its_module() {
         Pattern backend =
                 Pattern.compile("(?i)etcd|consul|zookeeper|exhibitor|kubernetes|(?<!d)raft");
         List<String> found = new ArrayList<>();

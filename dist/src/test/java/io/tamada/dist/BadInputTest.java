@@ -143,22 +143,22 @@ class BadInputTest {
     }
 
     @Test
-    void thePortOfTheRestApiIsInUse() throws Exception {
+    void a_rest_api_port_in_use_is_reported() throws Exception {
         assertThat(refusedWithPortTaken(0)).contains("tamada.yml:3:", "restapi.listen");
     }
 
     @Test
-    void thePortOfPostgresIsInUse() throws Exception {
+    void a_postgres_port_in_use_is_reported() throws Exception {
         assertThat(refusedWithPortTaken(1)).contains("postgresql.listen");
     }
 
     @Test
-    void thePortOfTheStoreIsInUse() throws Exception {
+    void a_raft_port_in_use_is_reported() throws Exception {
         assertThat(refusedWithPortTaken(2)).contains("raft.self_addr");
     }
 
     @Test
-    void theDataDirectoryCantBeMade() throws Exception {
+    void a_data_directory_that_cannot_be_created_is_reported() throws Exception {
         Path locked = Files.createDirectory(folder.resolve("locked"));
         Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("r-xr-xr-x"));
 
@@ -167,7 +167,7 @@ class BadInputTest {
     }
 
     @Test
-    void theDataDirectoryCantBeWritten() throws Exception {
+    void an_unwritable_data_directory_is_reported() throws Exception {
         Path locked = Files.createDirectory(folder.resolve("locked"));
         Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("r-xr-xr-x"));
 
@@ -176,7 +176,7 @@ class BadInputTest {
     }
 
     @Test
-    void theStoreCantBeWritten() throws Exception {
+    void an_unwritable_raft_directory_is_reported() throws Exception {
         Path locked = Files.createDirectory(folder.resolve("locked"));
         Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("r-xr-xr-x"));
 
@@ -185,7 +185,7 @@ class BadInputTest {
     }
 
     @Test
-    void postgresIsMissing() throws Exception {
+    void missing_postgres_binaries_are_reported() throws Exception {
         Path empty = Files.createDirectory(folder.resolve("empty"));
 
         assertThat(
@@ -196,7 +196,7 @@ class BadInputTest {
     }
 
     @Test
-    void anUnknownKeyIsPlacedAndTheRightOneOffered() throws Exception {
+    void an_unknown_key_is_reported_with_its_position_and_a_suggestion() throws Exception {
         assertThat(
                         refused(
                                 yaml(0, "pg1")
@@ -211,7 +211,7 @@ class BadInputTest {
     }
 
     @Test
-    void aSyntaxErrorIsPlaced() throws Exception {
+    void a_syntax_error_is_reported_with_its_position() throws Exception {
         assertThat(refused(yaml(0, "pg1").replace("name: pg1", "name: [pg1")))
                 .contains("tamada.yml:");
         assertThat(refused(yaml(0, "pg1").replace("name: pg1", "\tname: pg1")))
@@ -219,7 +219,7 @@ class BadInputTest {
     }
 
     @Test
-    void thePasswordOfARunningServerIsWrong() throws Exception {
+    void a_wrong_password_for_a_running_server_is_reported() throws Exception {
         Path data = folder.resolve("member0").resolve("data");
         Path secret = write("secret", "another\n");
         Path programs = Programs.postgres();
@@ -261,7 +261,7 @@ class BadInputTest {
     }
 
     @Test
-    void aSecondMemberOfTheSameNameEnds() throws Exception {
+    void a_second_agent_with_the_same_name_exits() throws Exception {
         // A new Raft group waits for every partner that it lists.
         String late = "127.0.0.1:" + ports.get(5);
         program.startAgent(write("first.yml", yaml(0, "pg1").replace(late + ", ", "")));

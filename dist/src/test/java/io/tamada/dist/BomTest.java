@@ -17,7 +17,7 @@ class BomTest {
     private final Pom bom = Pom.read(SourceTree.TOP.resolve("bom"));
 
     @Test
-    void namesEveryPublishedModuleOnce() {
+    void names_every_published_module_once() {
         assertThat(ours().stream().map(Pom.Dependency::artifactId))
                 .containsExactlyElementsOf(
                         SourceTree.modules().stream()
@@ -28,7 +28,7 @@ class BomTest {
     }
 
     @Test
-    void hasTheVersionOfTheBuildEverywhere() {
+    void has_the_version_of_the_build_everywhere() {
         String version = root.text("version");
         assertThat(bom.text("version")).isEqualTo(version);
         assertThat(ours())
@@ -37,19 +37,19 @@ class BomTest {
     }
 
     @Test
-    void isAtHomeWhereTheBuildIs() {
+    void has_the_same_home_url_as_the_build() {
         assertThat(bom.text("properties", "home.url"))
                 .isEqualTo(root.text("properties", "home.url"))
                 .isNotEmpty();
     }
 
     @Test
-    void hasNoParentThatWouldLeakOtherVersions() {
+    void has_no_parent_that_would_leak_other_versions() {
         assertThat(bom.text("parent", "artifactId")).isEmpty();
     }
 
     @Test
-    void everyModuleIsNamedAfterItsFolder() {
+    void every_module_is_named_after_its_directory() {
         assertThat(SourceTree.modules())
                 .allSatisfy(module ->
                         assertThat(module.pom().text("artifactId"))
@@ -63,7 +63,7 @@ class BomTest {
     }
 
     @Test
-    void theBuildOfTheLibrariesInstallsEveryModuleThatItNames() {
+    void the_build_of_the_libraries_installs_every_module_that_it_names() {
         String beforeProfiles =
                 SourceTree.text(SourceTree.TOP.resolve("pom.xml")).split("<profiles>", 2)[0];
 
@@ -77,7 +77,7 @@ class BomTest {
     }
 
     @Test
-    void theJavadocHasExactlyTheExportedPackages() {
+    void the_javadoc_has_exactly_the_exported_packages() {
         List<String> documented =
                 Pattern.compile("<include>(io/tamada[a-z/]*)/\\*\\.java<")
                         .matcher(SourceTree.text(SourceTree.TOP.resolve("pom.xml")))

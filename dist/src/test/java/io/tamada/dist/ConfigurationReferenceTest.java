@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ConfigurationReferenceTest {
 
     @Test
-    void theDocumentListsEverySetting() throws IOException {
+    void the_document_lists_every_setting() throws IOException {
         Path document = SourceTree.TOP.resolve("docs/reference/configuration.md");
         String wanted =
                 ConfigurationReference.markdown(

@@ -17,7 +17,7 @@ class ConfigureTest {
     @TempDir private Path folder;
 
     @Test
-    void whatIsWrittenIsUsed() throws Exception {
+    void the_written_file_lets_tamadactl_reach_the_dcs() throws Exception {
         String control = Programs.control().toString();
         Path file = folder.resolve("own/tamadactl.yaml");
         try (EtcdServer store = EtcdServer.single(folder).start().serving();

@@ -53,7 +53,7 @@ class DocumentedDefaultsTest {
         return new Catalogue(Map.of())
                 .settings().stream()
                         .filter(setting ->
-                                setting.standard() != null
+                                setting.defaultText() != null
                                         && !setting.path().contains("parameters")
                                         && !setting.path().contains("pgpass"))
                         .filter(setting ->
@@ -64,12 +64,12 @@ class DocumentedDefaultsTest {
 
     @ParameterizedTest
     @MethodSource("settings")
-    void theDefaultIsWhatTheReaderAssumes(Setting setting) {
+    void the_default_is_what_the_reader_assumes(Setting setting) {
         Object value =
                 Objects.requireNonNull(
                         YamlReader.value(
                                 "default",
-                                Objects.requireNonNull(setting.standard()),
+                                Objects.requireNonNull(setting.defaultText()),
                                 new Findings()));
         for (String key : setting.path().reversed()) {
             value = Map.of(key, value);

@@ -77,7 +77,7 @@ class DropInTest {
     }
 
     @Test
-    void versionsAreThoseOfPatroniUnderItsNames() throws Exception {
+    void versions_are_those_of_patroni_under_its_names() throws Exception {
         assertThat(program.run(AGENT, "--version").said())
                 .isEqualTo("patroni " + ProductVersion.COMPATIBLE + "\n");
         assertThat(program.run(CTL, "version").said())
@@ -87,7 +87,7 @@ class DropInTest {
     }
 
     @Test
-    void valuesThatAreNotAsciiSurviveInTheCLocale() throws Exception {
+    void values_that_are_not_ascii_survive_in_the_c_locale() throws Exception {
         String file = write("tags: {city: Zürich}\n");
         // The shell makes the bytes, whatever locale this test runs in.
         String script =
@@ -100,7 +100,7 @@ class DropInTest {
     }
 
     @Test
-    void theAgentsHeapHoldsAFileAtTheLimitAndRefusesOneBeyondIt() throws Exception {
+    void the_agents_heap_holds_a_file_at_the_limit_and_refuses_one_beyond_it() throws Exception {
         End within = program.run(AGENT, "--validate-config", write(tags(99_000)));
         assertThat(within.code()).as(within.said()).isZero();
         End beyond = program.run(AGENT, "--validate-config", write(tags(200_000)));
@@ -115,7 +115,7 @@ class DropInTest {
     }
 
     @Test
-    void anAgentUnderNohupLeadsWithASloppyFileAndReloads() throws Exception {
+    void an_agent_under_nohup_accepts_an_untidy_file_leads_and_reloads() throws Exception {
         String sloppy = "watchdgo: {mode: off}\nlog: {level: 20, file_num: 10080, type: ''}\n";
         String file = write(sloppy);
         Path pid = folder.resolve("pid");

@@ -37,7 +37,7 @@ class ExampleConfigurationsTest {
 
     @ParameterizedTest
     @MethodSource("members")
-    void onlyItsPasswordsKeepItFromStarting(Path file) {
+    void an_example_needs_only_its_passwords_to_start(Path file) {
         assertThat(read(file).isRefused()).isTrue();
         assertThat(read(file).findings())
                 .allSatisfy(finding -> {
@@ -48,13 +48,13 @@ class ExampleConfigurationsTest {
 
     @ParameterizedTest
     @MethodSource("members")
-    void itsRestApiNeedsAPassword(Path file) {
+    void the_rest_api_of_an_example_requires_a_password(Path file) {
         assertThat(read(file).basicAuthentication("restapi")).isPresent();
     }
 
     @ParameterizedTest
     @MethodSource("members")
-    void theUnitWaitsForItsVolumes(Path file) throws IOException {
+    void the_unit_waits_for_its_volumes(Path file) throws IOException {
         ConfigDocument sample = read(file).document();
         List<String> directories =
                 Stream.of("postgresql", "raft")
@@ -69,15 +69,15 @@ class ExampleConfigurationsTest {
 
     /// Two members on one host must not share that file. A pod has only one, and may have no home.
     @Test
-    void onlyTheOneForPodsNamesAPasswordFile() throws IOException {
+    void only_the_example_for_pods_names_a_password_file() throws IOException {
         assertThat(members())
                 .filteredOn(file -> read(file).document().at("postgresql", "pgpass") != null)
                 .containsOnly(FOLDER.resolve("kubernetes.yml"));
     }
 
     @Test
-    void thereIsOneForEachStore() throws IOException {
-        assertThat(members().stream().map(file -> read(file).storeSection()))
+    void there_is_an_example_for_each_dcs() throws IOException {
+        assertThat(members().stream().map(file -> read(file).dcsSection()))
                 .containsAll(STORES.sections());
     }
 }

@@ -9,7 +9,7 @@ class ExampleProjectsTest {
 
     /// Maven reports success for a project whose tests are all left out.
     @Test
-    void aCopiedExampleRunsItsTestsWithoutAProfile() {
+    void a_copied_example_runs_its_tests_without_a_profile() {
         Path examples = SourceTree.TOP.resolve("examples");
         assertThat(SourceTree.files(examples, name -> name.endsWith("/pom.xml")))
                 .isNotEmpty()

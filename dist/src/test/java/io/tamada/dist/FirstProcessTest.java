@@ -114,7 +114,7 @@ class FirstProcessTest {
     /// INT is what Ctrl-C sends.
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "INT"})
-    void signalsAndInputAreHandedOnOrphansAreWaitedForAndTheCodeIsTheProgramsOwn(String stop)
+    void the_launcher_forwards_signals_input_and_the_exit_code_and_reaps_orphans(String stop)
             throws Exception {
         Process container = start(Map.of());
         awaitSaid("ready");
@@ -137,7 +137,7 @@ class FirstProcessTest {
     }
 
     @Test
-    void aPodKeepsItsAddressAfterTheAgentHasStopped() throws Exception {
+    void a_pod_keeps_its_address_after_the_agent_has_stopped() throws Exception {
         Path sleep =
                 Files.writeString(
                         folder.resolve("sleep"),

@@ -79,7 +79,7 @@ class GenerateMembersTest {
     }
 
     @Test
-    void theMembersSharePasswordsThatNoOtherClusterHas() throws Exception {
+    void the_members_share_passwords_that_no_other_cluster_has() throws Exception {
         String output = generate(0, "a --scope shop 10.1.0.1 no=10.2.0.2 fd00::3");
         generate(0, "b 10.1.0.1");
 
@@ -100,7 +100,7 @@ class GenerateMembersTest {
     }
 
     @Test
-    void aLaterMemberCannotBootstrapAndNothingIsOverwritten() throws Exception {
+    void a_later_member_cannot_bootstrap_and_nothing_is_overwritten() throws Exception {
         generate(0, ". 10.1.0.1");
         ConfigDocument first = file("node1");
 
@@ -123,7 +123,7 @@ class GenerateMembersTest {
     }
 
     @Test
-    void aLaterMemberGetsTheAccessRulesOfAMemberThatHasItsOwn() throws Exception {
+    void a_later_member_gets_the_access_rules_of_a_member_that_has_its_own() throws Exception {
         generate(0, ". --no-tls 10.1.0.1");
         Path first = folder.resolve("node1.yml");
         Files.writeString(
@@ -139,7 +139,7 @@ class GenerateMembersTest {
     }
 
     @Test
-    void aHostThatIsGivenByNameListensOnAllAddresses() throws Exception {
+    void a_host_that_is_given_by_name_listens_on_all_addresses() throws Exception {
         generate(0, ". a=both b=six c=10.77.0.3");
 
         assertThat(file("a").at("raft", "bind_addr")).isEqualTo("0.0.0.0:2222");
@@ -160,7 +160,7 @@ class GenerateMembersTest {
     }
 
     @Test
-    void theRulesAdmitAHostThatKnowsItselfOnlyByALoopbackAddress() throws Exception {
+    void the_rules_admit_a_host_that_knows_itself_only_by_a_loopback_address() throws Exception {
         launcher.addAll(Programs.privateNetwork());
         assertThat(generate(0, "unrouted db1 db2")).contains("'db1' has only a loopback address");
 
@@ -183,7 +183,7 @@ class GenerateMembersTest {
         "two-members.yml, 10.1.0.1 10.2.0.2",
         "three-members.yml, 10.1.0.1 10.2.0.2 10.1.0.3"
     })
-    void theFilesKeepTheCommentsOfTheSample(String sample, String hosts) throws Exception {
+    void the_files_keep_the_comments_of_the_sample(String sample, String hosts) throws Exception {
         generate(0, ". " + hosts);
         generate(0, ". --join node1.yml late=10.1.0.4");
 
@@ -203,7 +203,7 @@ class GenerateMembersTest {
     }
 
     @Test
-    void aLaterMemberDoesNotShareTheSlotOfAnother() throws Exception {
+    void a_later_member_does_not_share_the_slot_of_another() throws Exception {
         generate(0, ". --no-tls pg-1=10.1.0.1 pg-2=10.1.0.2");
 
         assertThat(generate(1, "elsewhere --join pg-1.yml PG.1=10.1.0.3")).contains("slot pg_1");
@@ -212,7 +212,7 @@ class GenerateMembersTest {
     }
 
     @Test
-    void oneAuthoritySignsEveryHost() throws Exception {
+    void one_authority_signs_every_host() throws Exception {
         generate(0, ". a=10.1.0.1 b=db2 c=fd00::3");
         X509Certificate authority = certificate("ca");
         assertThat(generate(0, ". --join a.yml d=10.9.0.4")).contains("hostssl replication");
@@ -238,7 +238,7 @@ class GenerateMembersTest {
     }
 
     @Test
-    void renewedCertificatesHaveTheSameNamesAndAuthorityAndNewKeys() throws Exception {
+    void renewed_certificates_have_the_same_names_and_authority_and_new_keys() throws Exception {
         generate(0, "a one=db2 two=fd00::3");
         assertThat(renew(0, "a")).doesNotContain("warning");
 
@@ -262,7 +262,7 @@ class GenerateMembersTest {
     }
 
     @Test
-    void theSecurityPageMakesCertificates() throws Exception {
+    void the_security_page_makes_certificates() throws Exception {
         String command = new Page("security.md").commands("Generate certificates").getFirst();
         generate(0, command.replace("tamada --generate-members ", ""));
 
@@ -270,7 +270,7 @@ class GenerateMembersTest {
     }
 
     @Test
-    void aLaterMemberNeverGetsAnotherAuthority() throws Exception {
+    void a_later_member_never_gets_another_authority() throws Exception {
         generate(0, "secure 10.1.0.1");
         generate(0, "other 10.1.0.1");
         generate(0, "plain --no-tls 10.1.0.1");
@@ -298,7 +298,7 @@ class GenerateMembersTest {
     }
 
     @Test
-    void anExistingAuthorityIsNotOverwritten() throws Exception {
+    void an_existing_authority_is_not_overwritten() throws Exception {
         Path key = Files.writeString(folder.resolve("ca.key"), "in use");
 
         assertThat(generate(1, ". 10.1.0.1")).contains("ca.key exists");
@@ -308,7 +308,7 @@ class GenerateMembersTest {
 
     /// The stand-in for `openssl` ends the generator, which is its parent, as Ctrl-C would.
     @Test
-    void anInterruptedRunLeavesNoKey() throws Exception {
+    void an_interrupted_run_leaves_no_key() throws Exception {
         Path openssl =
                 Files.writeString(
                         machine.resolve("openssl"),
@@ -322,7 +322,7 @@ class GenerateMembersTest {
     }
 
     @Test
-    void withoutOpenSslNothingIsWritten() throws Exception {
+    void without_open_ssl_nothing_is_written() throws Exception {
         Path programs = Files.createDirectory(machine.resolve("bin"));
         for (File program : Objects.requireNonNull(new File("/usr/bin").listFiles())) {
             if (!program.getName().equals("openssl")) {
@@ -347,7 +347,7 @@ class GenerateMembersTest {
         "1, a 0.0.0.0, IP address",
         "1, a --join missing.yml n=10.1.0.4, cannot read"
     })
-    void badInputWritesNothing(int code, String arguments, String error) throws Exception {
+    void bad_input_writes_nothing(int code, String arguments, String error) throws Exception {
         assertThat(generate(code, arguments)).contains(error);
         assertThat(folder).isEmptyDirectory();
     }

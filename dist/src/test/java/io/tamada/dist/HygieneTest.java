@@ -84,7 +84,7 @@ class HygieneTest {
     private static final String THIS = "dist/src/test/java/io/tamada/dist/HygieneTest.java";
 
     @Test
-    void clocksAreReadOnlyBehindTheirPort() {
+    void clocks_are_read_only_through_the_time_source() {
         List<String> found = new ArrayList<>();
         for (Path file : SourceTree.files(SourceTree.TOP, name -> name.endsWith(".java"))) {
             String name = SourceTree.name(file);
@@ -101,7 +101,7 @@ class HygieneTest {
     }
 
     @Test
-    void noMissingExceptionMessageIsShownAsNull() {
+    void no_missing_exception_message_is_shown_as_null() {
         List<String> found = new ArrayList<>();
         for (Path file : SourceTree.files(SourceTree.TOP, name -> name.endsWith(".java"))) {
             String name = SourceTree.name(file);
@@ -119,7 +119,7 @@ class HygieneTest {
 
     /// Maven accepts a file in any directory, and a test's second `package-info`. IDEs do not.
     @Test
-    void everyJavaFileIsWhereAnIdeExpectsIt() {
+    void every_java_file_is_where_an_ide_expects_it() {
         Pattern layout = Pattern.compile("(.+)/src/(?:main|test|build)/java/(.+)/([\\w-]+\\.java)");
         List<String> types = new ArrayList<>();
         for (Path file :
@@ -136,17 +136,17 @@ class HygieneTest {
     }
 
     @Test
-    void nothingIsLeftForLater() {
+    void no_file_has_a_note_about_unfinished_work() {
         assertThat(inAllTexts(NOTE_TO_SELF)).isEmpty();
     }
 
     @Test
-    void nothingBelongsToOneMachine() {
+    void no_file_has_details_of_one_machine() {
         assertThat(inAllTexts(ONE_MACHINE)).isEmpty();
     }
 
     @Test
-    void linksInDocumentsLeadSomewhere() {
+    void links_in_documents_are_not_broken() {
         List<String> dead = new ArrayList<>();
         for (Path file : SourceTree.files(SourceTree.TOP, name -> name.endsWith(".md"))) {
             Matcher links = LINK.matcher(CODE_BLOCK.matcher(SourceTree.text(file)).replaceAll(""));

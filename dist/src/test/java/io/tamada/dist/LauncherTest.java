@@ -82,7 +82,7 @@ class LauncherTest {
     }
 
     @Test
-    void withoutJavaItSaysWhatToInstall() throws Exception {
+    void without_java_it_says_what_to_install() throws Exception {
         Files.delete(folder.resolve("runtime/release"));
         try (BadInputProgram program = new BadInputProgram(folder)) {
             assumeTrue(
@@ -109,7 +109,7 @@ class LauncherTest {
 
     /// Else names, passwords and paths that aren't ASCII would be other ones for the JVM.
     @Test
-    void itSpeaksUtf8WhereNoLocaleIsSet() throws Exception {
+    void utf8_is_used_if_no_locale_is_set() throws Exception {
         Files.writeString(folder.resolve("runtime/bin/java"), "#!/bin/sh\nlocale charmap\n");
         assertThat(arguments("LC_ALL=", "LC_CTYPE=", "LANG=")).isEqualTo("UTF-8\n");
         assertThat(arguments("LC_ALL=", "LC_CTYPE=", "LANG=C")).isEqualTo("UTF-8\n");
@@ -117,7 +117,7 @@ class LauncherTest {
     }
 
     @Test
-    void itSpeaksUtf8WhereALocaleIsNotInstalled() throws Exception {
+    void utf8_is_used_if_the_locale_is_not_installed() throws Exception {
         assertThat(arguments("LC_ALL=", "LANG=xx_XX.UTF-8")).contains("-Dtamada.lc_all=\n");
         assertThat(arguments("LC_ALL=C.UTF-8")).doesNotContain("lc_all");
 
@@ -127,13 +127,13 @@ class LauncherTest {
     }
 
     @Test
-    void theCacheOfThisReleaseIsUsed() throws Exception {
+    void the_cache_of_this_release_is_used() throws Exception {
         Path cache = library("tamada-2.0.aot", LATER);
         assertThat(arguments()).contains("-XX:AOTCache=" + cache);
     }
 
     @Test
-    void aMemberLeavesOneWhereItIsToldTo() throws Exception {
+    void an_agent_writes_its_startup_cache_to_the_configured_directory() throws Exception {
         Path own = Files.createDirectory(folder.resolve("a folder of its own"));
         Files.writeString(own.resolve("tamada-1.0-java-99.0.1.aot"), "");
         Path cache = own.resolve("tamada-2.0-java-99.0.1.aot");
@@ -150,13 +150,13 @@ class LauncherTest {
     }
 
     @Test
-    void thatOfAnotherReleaseIsNot() throws Exception {
+    void the_cache_of_another_release_is_not_used() throws Exception {
         library("tamada-1.0.aot", LATER);
         assertThat(arguments()).doesNotContain("AOTCache").endsWith("AgentMain\nnode.yml\n");
     }
 
     @Test
-    void aCacheThatIsOlderThanALibraryIsNot() throws Exception {
+    void a_cache_that_is_older_than_a_library_is_not_used() throws Exception {
         library("tamada-2.0.aot", THEN);
         library("a-store-of-somebody.jar", LATER);
         assertThat(arguments()).doesNotContain("AOTCache").endsWith("AgentMain\nnode.yml\n");
@@ -188,7 +188,7 @@ class LauncherTest {
 
     /// A large result does not fit into the heap of the other commands.
     @Test
-    void onlyQueryHasNoHeapLimitOfItsOwn() throws Exception {
+    void only_query_has_no_heap_limit_of_its_own() throws Exception {
         startsOf("history");
 
         assertThat(startsOf("-c", "ctl.yml", "query", "-c", "TABLE big"))
@@ -199,7 +199,7 @@ class LauncherTest {
 
     /// Each JVM takes about 100 MB.
     @Test
-    void theFirstListIsRepeatedToLeaveACacheWithOneJvmAtATime() throws Exception {
+    void the_first_list_is_repeated_to_leave_a_cache_with_one_jvm_at_a_time() throws Exception {
         Path java = folder.resolve("runtime/bin/java");
         Files.writeString(
                 java,
@@ -219,7 +219,7 @@ class LauncherTest {
     }
 
     @Test
-    void itIsNotWithTheCacheOfThePackage() throws Exception {
+    void the_first_list_is_not_repeated_if_the_package_has_a_cache() throws Exception {
         shipBackends();
         Files.writeString(folder.resolve("ctl.yml"), "etcd3: {}");
         Path cache = library("tamadactl-2.0-etcd.aot", LATER);
@@ -231,7 +231,7 @@ class LauncherTest {
     }
 
     @Test
-    void itIsNotInAContainerWithLittleMemory() throws Exception {
+    void the_first_list_is_not_repeated_in_a_container_with_little_memory() throws Exception {
         try (BadInputProgram program = new BadInputProgram(folder)) {
             assumeTrue(
                     apart(program, "mount -t tmpfs none /sys/fs/cgroup").code() == 0,
@@ -266,7 +266,7 @@ class LauncherTest {
                     -c OLD dsn                   | *
                     -c                           | *
                     """)
-    void theToolLoadsOnlyItsBackend(String arguments, String last) throws Exception {
+    void the_tool_loads_only_its_backend(String arguments, String last) throws Exception {
         shipBackends();
         Path file = Files.writeString(folder.resolve("ctl.yml"), "consul: {}");
         Path old = Files.writeString(folder.resolve("old.yml"), "consul: {}\ndcs_api: a:2379");
@@ -289,7 +289,7 @@ class LauncherTest {
                 "list -eW",
                 "list demo -w 5"
             })
-    void nothingElseIs(String arguments) throws Exception {
+    void other_commands_are_not_repeated_to_create_a_cache(String arguments) throws Exception {
         assertThat(startsOf(arguments.split(" "))).hasSize(1);
     }
 
@@ -313,7 +313,7 @@ class LauncherTest {
                     consul: {host: 'etcd:8500'}  | X=1                   | *
                     name: a                      | X=1                   | *
                     """)
-    void onlyTheConfiguredBackendIsLoaded(String configuration, String variable, String last)
+    void only_the_configured_backend_is_loaded(String configuration, String variable, String last)
             throws Exception {
         shipBackends();
         Files.writeString(folder.resolve("node.yml"), "# or raft:\n" + configuration);
@@ -323,14 +323,14 @@ class LauncherTest {
     }
 
     @Test
-    void aJarThatAUserHasAddedIsLoaded() throws Exception {
+    void a_jar_that_a_user_has_added_is_loaded() throws Exception {
         shipBackends();
         library("a-store-of-somebody.jar", THEN);
         assertThat(arguments("PATRONI_ETCD3_HOST=a")).contains("/lib/*\n");
     }
 
     @Test
-    void aBackendPrefersItsOwnCacheToThatOfRaft() throws Exception {
+    void a_backend_prefers_its_own_cache_to_that_of_raft() throws Exception {
         shipBackends();
         Path general = library("tamada-2.0.aot", LATER);
         assertThat(arguments("PATRONI_ETCD3_HOST=a"))
@@ -345,7 +345,7 @@ class LauncherTest {
     /// With the lists and the jars that the build has made.
     @ParameterizedTest
     @ValueSource(strings = {"raft", "etcd", "consul", "zookeeper", "kubernetes"})
-    void theDistributionHasAClassPathFor(String backend) throws Exception {
+    void the_distribution_has_a_class_path_for_each_backend(String backend) throws Exception {
         try (BadInputProgram program = new BadInputProgram(folder)) {
             End end =
                     program.run(

@@ -69,7 +69,7 @@ class LinkageTest {
     private final Set<String> problems = new TreeSet<>();
 
     @Test
-    void whatOneShippedLibraryUsesOfAnotherExists() throws IOException {
+    void what_one_shipped_library_uses_of_another_exists() throws IOException {
         forEachClass(type -> {
             shipped.put(type.thisClass().asInternalName(), Shape.of(type));
             packages.add(packageOf(type.thisClass().asInternalName()));

@@ -27,7 +27,7 @@ class NoticesTest {
     private static final Pattern LEGAL = Pattern.compile("(?i)licen[cs]e|notice|copying|copyright");
 
     @Test
-    void theDistributionCoversEveryLibrary() throws IOException {
+    void the_distribution_covers_every_library() throws IOException {
         String notices = Files.readString(Shipped.HOME.resolve("THIRD-PARTY.txt"));
 
         assertThat(LISTED.matcher(notices).results().map(found -> found.group(1)))
@@ -54,7 +54,7 @@ class NoticesTest {
                 "dcs-zookeeper",
                 "dcs-kubernetes"
             })
-    void aStandaloneJarCoversTheLibrariesInIt(String module) throws IOException {
+    void a_standalone_jar_covers_the_libraries_in_it(String module) throws IOException {
         Path jar =
                 Path.of(
                         "..",

@@ -33,7 +33,7 @@ class PagesTest {
     private static final Pattern NOT_RUN = Pattern.compile("not run: \\S.*");
 
     @Test
-    void eachCommandIsRunOrSaysWhyNot() throws IOException {
+    void each_command_is_run_or_says_why_not() throws IOException {
         Set<String> runners =
                 SourceTree.files(
                                 SourceTree.TOP,
@@ -60,7 +60,7 @@ class PagesTest {
 
     /// A reader cannot look these up. The comments above the blocks are not shown.
     @Test
-    void theGuidesNameNoTestClass() throws IOException {
+    void the_guides_name_no_test_class() throws IOException {
         Pattern name = Pattern.compile("`[A-Z]\\w+Test`");
         try (Stream<Path> pages = Files.list(Page.FOLDER)) {
             assertThat(pages.filter(Files::isRegularFile))

@@ -83,7 +83,7 @@ class Patroni5NamesTest {
                     postgresql.pg_hosts_standby_leader | ['* a.crt a.key'] | |
                     postgresql.parameters.hosts_file   | hosts.conf        | |
                     """)
-    void aLocalSettingIsReadFromTheFileAndFromItsVariable(
+    void a_local_setting_is_read_from_the_file_and_from_its_variable(
             String name, String yaml, @Nullable String variable, @Nullable String text) {
         String store = name.startsWith("etcd.") ? "etcd" : "etcd3";
         ConfigDocument file = yaml(MEMBER + store + ": {hosts: '127.0.0.1:2379'}");
@@ -123,7 +123,7 @@ class Patroni5NamesTest {
                     postgresql.pg_hosts_replica                  | ['* a.crt a.key']
                     postgresql.pg_hosts_standby_leader           | ['* a.crt a.key']
                     """)
-    void aDynamicSettingIsAcceptedInTheFileAndInTheDcs(String name, String yaml) {
+    void a_dynamic_setting_is_accepted_in_the_file_and_in_the_dcs(String name, String yaml) {
         ConfigDocument dynamic =
                 yaml(name.startsWith("standby_cluster.")
                                 ? "standby_cluster: {host: 'a,b'}"
@@ -138,7 +138,7 @@ class Patroni5NamesTest {
     }
 
     @Test
-    void theRestApiHasTheRouteAndTheMetric(@TempDir Path directory) throws Exception {
+    void the_rest_api_has_the_route_and_the_metric(@TempDir Path directory) throws Exception {
         Certificates authority = Certificates.authority(directory);
         Path certificate = authority.sign("pg1", "127.0.0.1").both();
         String address = "127.0.0.1:" + FreePorts.next();

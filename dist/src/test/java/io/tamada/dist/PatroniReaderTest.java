@@ -49,7 +49,7 @@ class PatroniReaderTest {
     @TempDir private Path folder;
 
     @Test
-    void aConfigurationMeansWhatItMeansToPatroni() throws Exception {
+    void a_configuration_means_what_it_means_to_patroni() throws Exception {
         Random random = new Random(SEED);
         List<GeneratedConfiguration> cases = new ArrayList<>();
         for (int i = 0; i < INPUTS; i++) {
@@ -124,7 +124,7 @@ class PatroniReaderTest {
         ConfigDocument document = local.document();
         ConfigDocument postgresql =
                 PostgresSettings.merge(
-                        local.usable(local.firstDynamic(), new ArrayList<>()).section("postgresql"),
+                        local.interpretDynamic(local.initialDynamicConfig(), new ArrayList<>()).section("postgresql"),
                         document.section("postgresql"));
         PostgresSettings postgres =
                 PostgresSettings.of(

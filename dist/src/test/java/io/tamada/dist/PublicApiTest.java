@@ -14,7 +14,7 @@ class PublicApiTest {
     private static final Path LIST = Path.of("src/test/resources/exported-types.txt");
 
     @Test
-    void theExportedTypesAreTheListedOnes() throws IOException {
+    void the_exported_types_are_the_listed_ones() throws IOException {
         assertThat(PublicApi.types())
                 .as("hide a type that users do not need, or list it in %s", LIST)
                 .containsExactlyInAnyOrderElementsOf(Files.readAllLines(LIST));

@@ -29,7 +29,7 @@ class RunbookTest {
     private final String alerts = SourceTree.text(Page.FOLDER.resolve("reference/alerts.md"));
 
     @Test
-    void everyAlertHasAnEntry() {
+    void every_alert_has_an_entry() {
         Path rules = Path.of("src/main/dist/integrations/prometheus/alerts.yml");
 
         assertThat(find("(?m)^## (.+)$", alerts))
@@ -39,7 +39,7 @@ class RunbookTest {
     }
 
     @Test
-    void everyAlarmHasAnEntry() throws IOException {
+    void every_alarm_has_an_entry() throws IOException {
         Map<String, Set<String>> codes = codesByTitle();
         assertThat(find("(?m)^#+ (.+)$", runbook))
                 .as("the headings")

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class ServicesTest {
 
     @Test
-    void serviceFilesAndDescriptorsSayTheSame() {
+    void service_files_and_module_descriptors_list_the_same_providers() {
         for (SourceTree.Module module : SourceTree.compiledModules()) {
             Path descriptor = module.classes().resolve("module-info.class");
             if (Files.exists(descriptor)) {
@@ -35,7 +35,7 @@ class ServicesTest {
     }
 
     @Test
-    void everyBackendHasAProviderThatLoads() {
+    void every_backend_has_a_provider_that_loads() {
         Set<String> loaded = new TreeSet<>();
         ServiceLoader.load(DcsProvider.class)
                 .forEach(provider -> loaded.add(provider.getClass().getName()));
@@ -52,7 +52,7 @@ class ServicesTest {
     }
 
     @Test
-    void noTwoProvidersServeOneSection() {
+    void no_two_providers_serve_one_section() {
         List<String> sections =
                 ServiceLoader.load(DcsProvider.class).stream()
                         .map(provider -> provider.get().section())

@@ -32,7 +32,7 @@ class SideFilesTest {
                     SideFile.DYNAMIC_COPY,
                             Set.of(
                                     "ConfigFiles",
-                                    "DynamicCache",
+                                    "DynamicConfigCache",
                                     "NodeChecks",
                                     "NodeWiring",
                                     "PostgresSettings"),
@@ -41,7 +41,7 @@ class SideFilesTest {
                     SideFile.COPY_MARK, Set.of("BackupLabel"),
                     SideFile.IN_THE_WAY, Set.of("DataRemoval"),
                     SideFile.FAILED_BOOTSTRAP, Set.of("DataRemoval"),
-                    SideFile.ROLLED_BACK, Set.of("KeptData", "Volume"),
+                    SideFile.ROLLED_BACK, Set.of("RolledBackData", "Volume"),
                     SideFile.RETIRED, Set.of("OldData"),
                     SideFile.OLD_VERSIONS_WAL, Set.of("OldData"));
 
@@ -73,7 +73,7 @@ class SideFilesTest {
     }
 
     @Test
-    void onlyItsOwnerAndTheListedClassesUseAFile() {
+    void only_its_owner_and_the_listed_classes_use_a_file() {
         for (SideFile file : SideFile.values()) {
             Set<String> allowed = new HashSet<>(OTHER_USERS.getOrDefault(file, Set.of()));
             allowed.add(file.owner());
@@ -85,7 +85,7 @@ class SideFilesTest {
     }
 
     @Test
-    void noOtherClassSpellsAName() {
+    void no_other_class_contains_the_name_of_a_side_file() {
         // Many files that are not ours end like this.
         Set<String> common = Set.of(".log", ".journal");
         for (SideFile file : SideFile.values()) {
@@ -98,7 +98,7 @@ class SideFilesTest {
     }
 
     @Test
-    void theManualListsEveryFile() throws IOException {
+    void the_manual_lists_every_file() throws IOException {
         Path page = SourceTree.TOP.resolve("docs/reference/files.md");
         String text = Files.readString(page);
         int start = text.indexOf(HEAD);

@@ -109,7 +109,7 @@ class SpiloTest {
     }
 
     @Test
-    void itsConfigurationAndItsScriptsDoAsTheyAre() throws Exception {
+    void spilos_configuration_and_scripts_work_unchanged() throws Exception {
         writeScripts();
         Certificates.Signed server =
                 Certificates.authority(folder.resolve("certs")).sign("spilo", "127.0.0.1");
@@ -162,7 +162,7 @@ class SpiloTest {
 
     /// On Kubernetes the image also hands on the variables that every container has.
     @Test
-    void itsSectionForKubernetesIsTakenAsItIs() throws Exception {
+    void spilos_kubernetes_section_is_accepted_unchanged() throws Exception {
         common.putAll(
                 Map.of(
                         "scripts", "/bin/true ",

@@ -64,7 +64,7 @@ public final class HaAgent implements HaNode, AutoCloseable {
     /// Starts the engine threads and returns immediately. Must be called at most once.
     public void start() {
         context.postgres().useMembers(this::connUrls);
-        keepRecords();
+        startRecordStorage();
         engine.start();
     }
 
@@ -78,7 +78,7 @@ public final class HaAgent implements HaNode, AutoCloseable {
                         .toList();
     }
 
-    private void keepRecords() {
+    private void startRecordStorage() {
         RecordStorage records = context.records();
         Subscription _ =
                 listen(event -> {
@@ -88,8 +88,8 @@ public final class HaAgent implements HaNode, AutoCloseable {
                     }
                 });
         var _ = ended().thenRun(records::close);
-        records.start(this::dataInPlace);
-        records.keepConfig(this::configToSave);
+        records.start(this::localSystemId);
+        records.startSavingConfig(this::configToSave);
     }
 
     /// Returns the dynamic configuration with the effective timings; null until the member has data
@@ -110,7 +110,7 @@ public final class HaAgent implements HaNode, AutoCloseable {
 
     /// Returns the system identifier of the local data; null if it is unknown, or while a task may be replacing the
     /// data.
-    private @Nullable SystemId dataInPlace() {
+    private @Nullable SystemId localSystemId() {
         HaStatus status = status();
         return status.task() != null && !status.postgres().isUp() ? null : status.systemId();
     }
@@ -118,7 +118,7 @@ public final class HaAgent implements HaNode, AutoCloseable {
     /// Requests a graceful shutdown, as SIGTERM does. Unless the cluster is paused, the agent stops
     /// PostgreSQL cleanly and releases the leader lease. Returns immediately; see [#ended()].
     public void stop() {
-        engine.leave();
+        engine.requestShutdown();
     }
 
     /// Completes with the exit code when the engine terminates: 0 after [#stop()], 4 after internal
@@ -216,7 +216,7 @@ public final class HaAgent implements HaNode, AutoCloseable {
                 Duration lasts = ping.lasts();
                 yield reply(
                         status,
-                        engine.promise(
+                        engine.giveConsent(
                                 ping, lasts == null ? status.settings().timings().ttl() : lasts));
             }
         };
@@ -232,10 +232,10 @@ public final class HaAgent implements HaNode, AutoCloseable {
                 : reply(status, engine.vote(candidacy));
     }
 
-    private static FailsafeReply reply(HaStatus status, @Nullable String bound) {
-        return bound == null
+    private static FailsafeReply reply(HaStatus status, @Nullable String refusal) {
+        return refusal == null
                 ? new FailsafeReply.Accepted(position(status.postgres()))
-                : new FailsafeReply.Bound(bound);
+                : new FailsafeReply.Bound(refusal);
     }
 
     private static @Nullable Lsn position(LocalPostgres postgres) {

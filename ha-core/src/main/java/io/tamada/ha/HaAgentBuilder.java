@@ -155,8 +155,8 @@ public final class HaAgentBuilder {
     ///
     /// @throws IllegalStateException if a required component is missing
     public HaAgent build() {
-        MemberSettings me = needed(member, "member");
-        DistributedConfigStore dcs = needed(store, "store");
+        MemberSettings me = requireSet(member, "member");
+        DistributedConfigStore dcs = requireSet(store, "store");
         TimeSource clock = time;
         // After a host suspend, the lease must be checked at once. Other wake-ups can wait longer.
         Supplier<Mailbox> boxes =
@@ -166,7 +166,7 @@ public final class HaAgentBuilder {
         Mailbox renewals =
                 mailboxes != null ? mailboxes.get() : new WakeUpQueue(clock, Duration.ofSeconds(1));
         RecordStorage storage =
-                records != null ? records : needed(postgres, "postgres").newRecordStorage();
+                records != null ? records : requireSet(postgres, "postgres").newRecordStorage();
         ConfigDocument initial = storage.readConfig().orElse(config);
         LeaseKeeper keeper =
                 new LeaseKeeper(
@@ -177,12 +177,12 @@ public final class HaAgentBuilder {
         List<Supplier<List<Finding>>> sources = List.copyOf(problems);
         EngineContext context =
                 new EngineContext(
-                        needed(scope, "scope"),
+                        requireSet(scope, "scope"),
                         me.name(),
                         dcs,
                         keeper,
-                        needed(postgres, "postgres"),
-                        needed(peers, "peers"),
+                        requireSet(postgres, "postgres"),
+                        requireSet(peers, "peers"),
                         watchdog,
                         clock,
                         threads,
@@ -197,7 +197,7 @@ public final class HaAgentBuilder {
         return new HaAgent(context, me, software);
     }
 
-    private static <T> T needed(@Nullable T value, String name) {
+    private static <T> T requireSet(@Nullable T value, String name) {
         if (value == null) {
             throw new IllegalStateException(
                     "cannot build the agent: a required component is missing; call "

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// @param state the state to publish
 /// @param role the role to publish
 /// @param systemId null if unknown
-/// @param leaseEdgeNanos when this member's leadership expires; null if it is not the leader
+/// @param leaseExpiryNanos when this member's leadership expires; null if it is not the leader
 /// @param leaderRenewedNanos when another leader was last seen to renew its lease; null if that is
 ///   unknown
 /// @param failsafeActive whether the DCS is unreachable and this member is a primary that runs by
@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
 /// @param taskDetail the progress of that task
 /// @param rule the ID of the rule that made the last decision
 /// @param decision the message of that decision
-/// @param turnAtNanos when the last cycle ended
-/// @param nextTurnNanos the latest start of the next cycle
+/// @param cycleEndNanos when the last cycle ended
+/// @param nextCycleNanos the latest start of the next cycle
 /// @param decisionsByRule the number of decisions per rule since startup
 /// @param turnTimes the time spent in previous cycles
 /// @param lineage the history of the local data
@@ -73,7 +73,7 @@ public record HaStatus(
         @Nullable SystemId systemId,
         PendingRestart pendingRestart,
         @Nullable ScheduledRestart scheduledRestart,
-        @Nullable Long leaseEdgeNanos,
+        @Nullable Long leaseExpiryNanos,
         @Nullable Long leaderRenewedNanos,
         boolean failsafeActive,
         boolean watchdogFailed,
@@ -83,8 +83,8 @@ public record HaStatus(
         @Nullable String taskDetail,
         String rule,
         String decision,
-        long turnAtNanos,
-        long nextTurnNanos,
+        long cycleEndNanos,
+        long nextCycleNanos,
         Map<String, Long> decisionsByRule,
         TurnTimes turnTimes,
         Lineage lineage,
@@ -117,7 +117,7 @@ public record HaStatus(
                 .systemId(systemId)
                 .pendingRestart(pendingRestart)
                 .scheduledRestart(scheduledRestart)
-                .leaseEdgeNanos(leaseEdgeNanos)
+                .leaseExpiryNanos(leaseExpiryNanos)
                 .leaderRenewedNanos(leaderRenewedNanos)
                 .failsafeActive(failsafeActive)
                 .watchdogFailed(watchdogFailed)
@@ -127,8 +127,8 @@ public record HaStatus(
                 .taskDetail(taskDetail)
                 .rule(rule)
                 .decision(decision)
-                .turnAtNanos(turnAtNanos)
-                .nextTurnNanos(nextTurnNanos)
+                .cycleEndNanos(cycleEndNanos)
+                .nextCycleNanos(nextCycleNanos)
                 .decisionsByRule(decisionsByRule)
                 .turnTimes(turnTimes)
                 .lineage(lineage)
@@ -138,7 +138,7 @@ public record HaStatus(
 
     /// Whether this member holds the leader lease, or leads by failsafe consent, at the given time.
     public boolean isLeaderAt(long nowNanos) {
-        return leaseEdgeNanos != null && leaseEdgeNanos - nowNanos > 0;
+        return leaseExpiryNanos != null && leaseExpiryNanos - nowNanos > 0;
     }
 
     /// Whether the last state read from the DCS is younger than `ttl` at the given time.

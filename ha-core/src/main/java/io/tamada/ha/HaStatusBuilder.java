@@ -36,7 +36,7 @@ public final class HaStatusBuilder {
     private @Nullable SystemId systemId;
     private PendingRestart pendingRestart = PendingRestart.NONE;
     private @Nullable ScheduledRestart scheduledRestart;
-    private @Nullable Long leaseEdgeNanos;
+    private @Nullable Long leaseExpiryNanos;
     private @Nullable Long leaderRenewedNanos;
     private boolean failsafeActive;
     private boolean watchdogFailed;
@@ -46,8 +46,8 @@ public final class HaStatusBuilder {
     private @Nullable String taskDetail;
     private String rule = "";
     private String decision = "starting";
-    private long turnAtNanos;
-    private long nextTurnNanos;
+    private long cycleEndNanos;
+    private long nextCycleNanos;
     private Map<String, Long> decisionsByRule = Map.of();
     private TurnTimes turnTimes = TurnTimes.NONE;
     private Lineage lineage = Lineage.UNKNOWN;
@@ -116,8 +116,8 @@ public final class HaStatusBuilder {
         return this;
     }
 
-    public HaStatusBuilder leaseEdgeNanos(@Nullable Long value) {
-        leaseEdgeNanos = value;
+    public HaStatusBuilder leaseExpiryNanos(@Nullable Long value) {
+        leaseExpiryNanos = value;
         return this;
     }
 
@@ -166,13 +166,13 @@ public final class HaStatusBuilder {
         return this;
     }
 
-    public HaStatusBuilder turnAtNanos(long value) {
-        turnAtNanos = value;
+    public HaStatusBuilder cycleEndNanos(long value) {
+        cycleEndNanos = value;
         return this;
     }
 
-    public HaStatusBuilder nextTurnNanos(long value) {
-        nextTurnNanos = value;
+    public HaStatusBuilder nextCycleNanos(long value) {
+        nextCycleNanos = value;
         return this;
     }
 
@@ -217,7 +217,7 @@ public final class HaStatusBuilder {
                 systemId,
                 pendingRestart,
                 scheduledRestart,
-                leaseEdgeNanos,
+                leaseExpiryNanos,
                 leaderRenewedNanos,
                 failsafeActive,
                 watchdogFailed,
@@ -227,8 +227,8 @@ public final class HaStatusBuilder {
                 taskDetail,
                 rule,
                 decision,
-                turnAtNanos,
-                nextTurnNanos,
+                cycleEndNanos,
+                nextCycleNanos,
                 decisionsByRule,
                 turnTimes,
                 lineage,

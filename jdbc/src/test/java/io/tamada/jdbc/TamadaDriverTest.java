@@ -80,7 +80,7 @@ class TamadaDriverTest {
                     ?password=secret%            | Invalid escape sequence in password
                     /more?password=secret        | The URL must have the form
                     """)
-    void aWrongSettingIsNamedAndNotRetried(String suffix, String message) {
+    void a_wrong_setting_is_named_and_not_retried(String suffix, String message) {
         assertThatThrownBy(() -> DriverManager.getConnection(url + suffix))
                 .isInstanceOf(SQLException.class)
                 .isNotInstanceOf(SQLTimeoutException.class)
@@ -89,7 +89,7 @@ class TamadaDriverTest {
     }
 
     @Test
-    void followsTheRulesForDrivers() throws SQLException {
+    void the_driver_follows_the_jdbc_contract() throws SQLException {
         TamadaDriver driver = new TamadaDriver();
         assertThat(DriverManager.getDriver(url)).isInstanceOf(TamadaDriver.class);
         assertThat(driver.connect("jdbc:other:shop", new Properties())).isNull();
@@ -103,7 +103,7 @@ class TamadaDriverTest {
     }
 
     @Test
-    void theLoginTimeoutEndsALoginThatHangs() {
+    void the_login_timeout_ends_a_login_that_hangs() {
         TamadaDataSource source = new TamadaDataSource();
         source.setUrl(url + "?sslmode=disable&loginTimeout=1000");
         source.setLoginTimeout(1);
@@ -113,7 +113,7 @@ class TamadaDriverTest {
     }
 
     @Test
-    void anInterruptEndsTheLoginAndClosesItsSocket() throws IOException {
+    void an_interrupt_ends_the_login_and_closes_its_socket() throws IOException {
         FutureTask<Boolean> interrupted =
                 new FutureTask<>(() -> {
                     assertThatThrownBy(() -> DriverManager.getConnection(url + "?sslmode=disable"))
@@ -132,7 +132,7 @@ class TamadaDriverTest {
     }
 
     @Test
-    void poolsWithDifferentUrlsShareTheRequestsToAMember() {
+    void pools_with_different_urls_share_the_requests_to_a_member() {
         for (String other :
                 List.of(
                         url + "?",
@@ -148,7 +148,7 @@ class TamadaDriverTest {
     }
 
     @Test
-    void aConnectionServiceSuppliesDefaults(@TempDir Path folder) throws Exception {
+    void a_connection_service_supplies_defaults(@TempDir Path folder) throws Exception {
         Path file =
                 Files.writeString(
                         folder.resolve("services"),

@@ -13,9 +13,9 @@ import java.util.concurrent.Semaphore;
 /// would inherit the caller's priority and thread-local values.
 final class ApiThreads {
 
-    private static final int AT_ONCE_MAX = 8;
+    private static final int MAX_CONCURRENT_CALLS = 8;
 
-    private final Semaphore free = new Semaphore(AT_ONCE_MAX);
+    private final Semaphore permits = new Semaphore(MAX_CONCURRENT_CALLS);
 
     interface Call<T, E extends Exception> {
         T run() throws E, InterruptedException;
@@ -71,16 +71,16 @@ final class ApiThreads {
     }
 
     private Thread start(FutureTask<?> task) {
-        free.acquireUninterruptibly();
+        permits.acquireUninterruptibly();
         try {
             return PlatformThreads.start(
                     "api",
                     () -> {
                         task.run();
-                        free.release();
+                        permits.release();
                     });
         } catch (OutOfMemoryError e) {
-            free.release();
+            permits.release();
             throw e;
         }
     }

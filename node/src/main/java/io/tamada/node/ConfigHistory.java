@@ -7,7 +7,7 @@ import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.limits.ConfigLimit;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.ha.model.internal.ConfigSecrets;
-import io.tamada.ha.model.internal.ConfigSecrets.Place;
+import io.tamada.ha.model.internal.ConfigSecrets.SecretLocation;
 import io.tamada.rest.ConfigService;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param secrets the secrets of the newest configuration. They are kept only in memory, to detect
 ///     whether the next configuration changes a secret.
-record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
+record ConfigHistory(List<Entry> entries, Map<SecretLocation, List<Object>> secrets) {
 
     static final ConfigHistory EMPTY = new ConfigHistory(List.of(), Map.of());
 
@@ -42,7 +42,7 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
     /// One version of the dynamic configuration.
     ///
     /// @param replaced the secrets of the previous version that this version has changed or removed
-    record Entry(Instant time, ConfigDocument masked, List<Place> replaced) {}
+    record Entry(Instant time, ConfigDocument masked, List<SecretLocation> replaced) {}
 
     ConfigHistory {
         int kept = 0;
@@ -60,10 +60,10 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
     ConfigHistory with(ConfigDocument seen, Instant now) {
         ConfigDocument config = withPause(seen, null);
         ConfigDocument masked = ConfigSecrets.masked(config);
-        Map<Place, List<Object>> next = ConfigSecrets.of(config);
+        Map<SecretLocation, List<Object>> next = ConfigSecrets.of(config);
         ConfigDocument newest = entries.isEmpty() ? null : entries.getFirst().masked();
-        List<Place> replaced = new ArrayList<>();
-        carriedBack(next, newest == null ? ConfigDocument.EMPTY : newest)
+        List<SecretLocation> replaced = new ArrayList<>();
+        withSecretsOfNext(next, newest == null ? ConfigDocument.EMPTY : newest)
                 .forEach((place, values) -> {
                     if (!values.equals(secrets.get(place))) {
                         replaced.add(place);
@@ -79,10 +79,10 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
 
     /// Fills the masked secrets of a configuration with the secrets of the configuration that
     /// followed it. A command or a rule that was edited gets the secrets of its edited version.
-    private static Map<Place, List<Object>> carriedBack(
-            Map<Place, List<Object>> next, ConfigDocument masked) {
-        Map<Place, List<Object>> values = ConfigSecrets.of(masked);
-        Map<String, Queue<Place>> added = new HashMap<>();
+    private static Map<SecretLocation, List<Object>> withSecretsOfNext(
+            Map<SecretLocation, List<Object>> next, ConfigDocument masked) {
+        Map<SecretLocation, List<Object>> values = ConfigSecrets.of(masked);
+        Map<String, Queue<SecretLocation>> added = new HashMap<>();
         next.keySet().stream()
                 .filter(place -> !values.containsKey(place))
                 .forEach(place ->
@@ -91,7 +91,7 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
             if (next.containsKey(place)) {
                 return next.get(place);
             }
-            Place edited = added.getOrDefault(place.setting(), new ArrayDeque<>()).poll();
+            SecretLocation edited = added.getOrDefault(place.setting(), new ArrayDeque<>()).poll();
             return edited == null
                     ? masks
                     : next.getOrDefault(edited, List.of()).stream()
@@ -110,14 +110,14 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
         if (steps >= all.size()) {
             return Optional.empty();
         }
-        Map<Place, List<Object>> known = ConfigSecrets.of(current);
+        Map<SecretLocation, List<Object>> known = ConfigSecrets.of(current);
         for (int i = 0; i < steps; i++) {
-            known = carriedBack(known, all.get(i + 1).masked());
-            for (Place place : all.get(i).replaced()) {
+            known = withSecretsOfNext(known, all.get(i + 1).masked());
+            for (SecretLocation place : all.get(i).replaced()) {
                 known.replace(place, List.of());
             }
         }
-        Map<Place, Iterator<Object>> unchanged = new HashMap<>();
+        Map<SecretLocation, Iterator<Object>> unchanged = new HashMap<>();
         known.forEach((place, values) -> unchanged.put(place, values.iterator()));
         ConfigDocument earlier =
                 ConfigSecrets.replaced(
@@ -160,7 +160,7 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
 
     /// Returns the history as JSON. The configuration is stored in the field `masked`, because
     /// earlier releases read the field `config` and would mistake a mask for the secret.
-    String text() {
+    String toJson() {
         return Json.compact(entries.stream().map(ConfigHistory::tree).toList());
     }
 
@@ -199,11 +199,11 @@ record ConfigHistory(List<Entry> entries, Map<Place, List<Object>> secrets) {
         return entries.isEmpty() ? unmasked : new ConfigHistory(entries, ConfigSecrets.of(last));
     }
 
-    private static List<Place> places(@Nullable Object stored) {
-        List<Place> places = new ArrayList<>();
+    private static List<SecretLocation> places(@Nullable Object stored) {
+        List<SecretLocation> places = new ArrayList<>();
         for (Object item : stored instanceof List<?> list ? list : List.of()) {
             if (item instanceof List<?> pair && pair.size() == 2) {
-                places.add(new Place(String.valueOf(pair.get(0)), String.valueOf(pair.get(1))));
+                places.add(new SecretLocation(String.valueOf(pair.get(0)), String.valueOf(pair.get(1))));
             }
         }
         return places;

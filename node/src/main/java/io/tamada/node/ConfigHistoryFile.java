@@ -59,7 +59,7 @@ final class ConfigHistoryFile implements AutoCloseable {
     }
 
     /// Starts a thread that keeps the file up to date until this object is closed.
-    void follow(HaNode node) {
+    void startWriting(HaNode node) {
         Subscription events = node.listen(_ -> wakeUps.release());
         PlatformThreads.start("config-history", () -> keepWriting(node, events));
     }
@@ -70,7 +70,7 @@ final class ConfigHistoryFile implements AutoCloseable {
         try (events) {
             while (!closed) {
                 HaStatus status = node.status();
-                boolean ours = status.view() != null && status.role() != MemberRole.UNINITIALIZED;
+                boolean initialized = status.view() != null && status.role() != MemberRole.UNINITIALIZED;
                 boolean up = status.postgres().isUp();
                 if (up && !wasUp) {
                     // A clone or a rewind may have replaced the file with that of the source
@@ -79,7 +79,7 @@ final class ConfigHistoryFile implements AutoCloseable {
                 }
                 wasUp = up;
                 ConfigHistory seen = history(node);
-                if (ours && !seen.equals(saved) && write(seen)) {
+                if (initialized && !seen.equals(saved) && write(seen)) {
                     saved = seen;
                 }
                 boolean _ = wakeUps.tryAcquire(RETRY_SECONDS, TimeUnit.SECONDS);
@@ -96,7 +96,7 @@ final class ConfigHistoryFile implements AutoCloseable {
         }
         Path file = SideFile.CONFIGURATION_HISTORY.of(dataDir);
         try {
-            boolean _ = DurableFiles.write(file, seen.text(), DurableFiles.permissionsIn(dataDir));
+            boolean _ = DurableFiles.write(file, seen.toJson(), DurableFiles.permissionsIn(dataDir));
             return true;
         } catch (IOException e) {
             LOG.log(System.Logger.Level.WARNING, "Failed to write {0}: {1}", file, e.toString());

@@ -34,7 +34,7 @@ record ConfigRequests(
         var _ = currentHistory();
         ConfigDocument present = node.status().settings().document();
         DynamicReview review = DynamicReview.ofChange(present, candidate);
-        ConfigurationCheck own = ownCheck(ClusterSettings.of(candidate));
+        ConfigurationCheck own = checkLocally(ClusterSettings.of(candidate));
         return new Check(
                 review.problems(),
                 review.notes(),
@@ -48,11 +48,11 @@ record ConfigRequests(
                 own.restart());
     }
 
-    private ConfigurationCheck ownCheck(ClusterSettings cluster) throws InterruptedException {
-        String unfenced = fencing.obstacle(live.local(), cluster);
-        if (unfenced != null) {
+    private ConfigurationCheck checkLocally(ClusterSettings cluster) throws InterruptedException {
+        String watchdogProblem = fencing.watchdogProblem(live.local(), cluster);
+        if (watchdogProblem != null) {
             return new ConfigurationCheck(
-                    List.of("ttl: " + unfenced), List.of(), List.of(), PendingRestart.NONE);
+                    List.of("ttl: " + watchdogProblem), List.of(), List.of(), PendingRestart.NONE);
         }
         try {
             PostgresManager manager = server.manager();

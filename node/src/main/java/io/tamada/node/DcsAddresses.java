@@ -66,11 +66,11 @@ final class DcsAddresses {
 
     /// Compares the system identifier and the leader. The leader is not compared while the member
     /// cannot reach its DCS, because it may have changed.
-    private static boolean isSame(ClusterView there, HaStatus member) {
-        ClusterView here = member.view();
-        return here == null
-                || (Objects.equals(here.systemId(), there.systemId())
-                        && (!member.storeReachable() || lease(here).equals(lease(there))));
+    private static boolean isSame(ClusterView newView, HaStatus member) {
+        ClusterView currentView = member.view();
+        return currentView == null
+                || (Objects.equals(currentView.systemId(), newView.systemId())
+                        && (!member.storeReachable() || lease(currentView).equals(lease(newView))));
     }
 
     private static List<String> lease(ClusterView view) {

@@ -60,7 +60,7 @@ final class DuplicateNameGuard implements DistributedConfigStore {
     private final MemberRelay relay;
     private final String scope;
     private final MemberName name;
-    private final RestSettings own;
+    private final RestSettings restSettings;
     private final Set<String> location;
     private final Runnable onDuplicate;
     private volatile NameState state = NameState.UNKNOWN;
@@ -95,7 +95,7 @@ final class DuplicateNameGuard implements DistributedConfigStore {
         this.relay = relay;
         this.scope = scope;
         this.name = name;
-        this.own = own;
+        this.restSettings = own;
         this.location = Set.copyOf(location);
         this.onDuplicate = onDuplicate;
     }
@@ -131,7 +131,7 @@ final class DuplicateNameGuard implements DistributedConfigStore {
             return;
         }
         boolean first = state == NameState.UNKNOWN;
-        boolean taken = key != null && (first ? answers(key, by) : wasRewritten(key));
+        boolean taken = key != null && (first ? isAnotherAgentRunning(key, by) : wasRewritten(key));
         if (key == null || !isForeign(key)) {
             foreignKey = null;
         } else if (first && store.capabilities().expiry() == DcsCapabilities.Expiry.STORE) {
@@ -154,21 +154,21 @@ final class DuplicateNameGuard implements DistributedConfigStore {
     }
 
     /// Whether another agent answers at the address in the key.
-    private boolean answers(MemberStatus key, Deadline by) throws InterruptedException {
+    private boolean isAnotherAgentRunning(MemberStatus key, Deadline by) throws InterruptedException {
         String apiUrl = key.apiUrl();
         if (apiUrl == null) {
             return false;
         }
         Peer peer = new Peer(name, apiUrl);
         Deadline timeout = Deadline.after(by.source(), TIMEOUT);
-        return apiUrl.equals(own.apiUrl())
-                ? (key.location().isEmpty() || isForeign(key)) && hasSeenStore(peer, timeout)
+        return apiUrl.equals(restSettings.apiUrl())
+                ? (key.location().isEmpty() || isForeign(key)) && hasReadDcs(peer, timeout)
                 : peers.isAlive(peer, timeout) && !reachesThisAgent(apiUrl);
     }
 
     /// Whether the agent at this address has read the DCS. This agent has not yet, so such an agent
     /// is another one at the same address.
-    private boolean hasSeenStore(Peer peer, Deadline by) throws InterruptedException {
+    private boolean hasReadDcs(Peer peer, Deadline by) throws InterruptedException {
         try {
             return relay.forward(peer, "GET", "/patroni", null, by)
                             instanceof MemberRelay.Reply.Answered(_, _, String status)
@@ -182,7 +182,7 @@ final class DuplicateNameGuard implements DistributedConfigStore {
     /// Whether the address that this member published before its last start still reaches this
     /// agent. If so, the response came from this agent.
     private boolean reachesThisAgent(String apiUrl) {
-        HostPort listen = own.listen();
+        HostPort listen = restSettings.listen();
         try {
             UrlHost url = UrlHost.of(URI.create(apiUrl));
             if (url == null || url.port() != listen.port()) {
@@ -205,7 +205,7 @@ final class DuplicateNameGuard implements DistributedConfigStore {
         }
     }
 
-    private boolean isClosed() {
+    private boolean isBlocked() {
         return state != NameState.UNIQUE;
     }
 
@@ -227,39 +227,39 @@ final class DuplicateNameGuard implements DistributedConfigStore {
     @Override
     public WriteResult write(DcsEntry entry, Precondition when, Deadline by)
             throws InterruptedException {
-        return isClosed() ? new WriteResult.Unknown(TAKEN) : store.write(entry, when, by);
+        return isBlocked() ? new WriteResult.Unknown(TAKEN) : store.write(entry, when, by);
     }
 
     @Override
     public WriteResult delete(DcsKey key, Precondition when, Deadline by)
             throws InterruptedException {
-        return isClosed() ? new WriteResult.Unknown(TAKEN) : store.delete(key, when, by);
+        return isBlocked() ? new WriteResult.Unknown(TAKEN) : store.delete(key, when, by);
     }
 
     @Override
     public LeaseResult acquireLeader(LeaseRequest request, Deadline by)
             throws InterruptedException {
-        return isClosed() ? new LeaseResult.Unknown(TAKEN) : store.acquireLeader(request, by);
+        return isBlocked() ? new LeaseResult.Unknown(TAKEN) : store.acquireLeader(request, by);
     }
 
     @Override
     public LeaseResult renewLeader(LeaseRenewal renewal, Deadline by) throws InterruptedException {
-        return isClosed() ? new LeaseResult.Unknown(TAKEN) : store.renewLeader(renewal, by);
+        return isBlocked() ? new LeaseResult.Unknown(TAKEN) : store.renewLeader(renewal, by);
     }
 
     @Override
     public WriteResult releaseLeader(LeaseGrant held, Deadline by) throws InterruptedException {
-        return isClosed() ? new WriteResult.Unknown(TAKEN) : store.releaseLeader(held, by);
+        return isBlocked() ? new WriteResult.Unknown(TAKEN) : store.releaseLeader(held, by);
     }
 
     @Override
     public WriteResult keepSession(Duration ttl, Deadline by) throws InterruptedException {
-        return isClosed() ? new WriteResult.Unknown(TAKEN) : store.keepSession(ttl, by);
+        return isBlocked() ? new WriteResult.Unknown(TAKEN) : store.keepSession(ttl, by);
     }
 
     @Override
     public WriteResult deleteCluster(Deadline by) throws InterruptedException {
-        return isClosed() ? new WriteResult.Unknown(TAKEN) : store.deleteCluster(by);
+        return isBlocked() ? new WriteResult.Unknown(TAKEN) : store.deleteCluster(by);
     }
 
     @Override

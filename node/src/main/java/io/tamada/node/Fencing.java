@@ -47,20 +47,20 @@ final class Fencing {
         Fencing fencing = new Fencing(guard, watchdog, local);
         Optional<Diagnostic> refusal = FencingCheck.refusal(local, guard.failure());
         if (refusal.isPresent()) {
-            fencing.asOne().close();
+            fencing.asWatchdog().close();
             throw new NodeException(refusal.get().toString());
         }
         fencing.reload(local);
         return fencing;
     }
 
-    Watchdog asOne() {
+    Watchdog asWatchdog() {
         return Watchdog.both(guard, watchdog);
     }
 
     /// Returns why the watchdog settings would prevent this member from becoming the leader; null
     /// if they would not.
-    @Nullable String obstacle(LocalConfiguration local, ClusterSettings cluster) {
+    @Nullable String watchdogProblem(LocalConfiguration local, ClusterSettings cluster) {
         return watchdog.obstacle(watchdogSettings(local), cluster.timings().ttl());
     }
 
@@ -77,7 +77,7 @@ final class Fencing {
         if (leader != null && !leader.equals(status.member().name())) {
             return;
         }
-        String obstacle = obstacle(local, status.settings());
+        String obstacle = watchdogProblem(local, status.settings());
         if (obstacle != null) {
             throw new IOException("watchdog: " + obstacle + "; set up the device first");
         }

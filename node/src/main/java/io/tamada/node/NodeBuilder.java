@@ -88,22 +88,22 @@ public final class NodeBuilder {
     /// @throws NodeException if the node cannot start; nothing is left running
     public TamadaNode start() throws NodeException, InterruptedException {
         ApiThreads threads = new ApiThreads();
-        return threads.call(NodeException.class, () -> started(threads));
+        return threads.call(NodeException.class, () -> startNode(threads));
     }
 
-    private TamadaNode started(ApiThreads threads) throws NodeException, InterruptedException {
+    private TamadaNode startNode(ApiThreads threads) throws NodeException, InterruptedException {
         DcsProviders backends =
                 providers != null
                         ? providers
                         : DcsProviders.visibleTo(NodeBuilder.class.getClassLoader());
-        AtomicReference<CodeSettings> code =
-                new AtomicReference<>(new CodeSettings(settings, ConfigDocument.EMPTY));
+        AtomicReference<ProgrammaticSettings> code =
+                new AtomicReference<>(new ProgrammaticSettings(settings, ConfigDocument.EMPTY));
         ConfigurationReader reader =
                 reader(() -> Objects.requireNonNull(code.get()).given().root(), backends)
                         .overriddenBy(() -> Objects.requireNonNull(code.get()).reloaded());
         LocalConfiguration configuration = reader.read();
         List<Diagnostic> warnings = NodeChecks.beforeStart(configuration, environment);
-        Listeners all = new Listeners();
+        ListenerDispatcher all = new ListenerDispatcher();
         listeners.forEach(all::add);
         try {
             host.configure(configuration);

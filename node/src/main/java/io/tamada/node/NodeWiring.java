@@ -4,7 +4,7 @@ import io.tamada.citus.Citus;
 import io.tamada.citus.CitusSettings;
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.configuration.launch.NameCache;
+import io.tamada.configuration.launch.DnsCache;
 import io.tamada.dcs.Json;
 import io.tamada.ha.HaAgent;
 import io.tamada.ha.dcs.DcsProvider;
@@ -17,7 +17,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.port.PlatformThreads;
 import io.tamada.ha.port.Watchdog;
-import io.tamada.ha.port.internal.ListenedPostgres;
+import io.tamada.ha.port.internal.NotifyingPostgresControl;
 import io.tamada.ha.port.internal.ServerListener;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
@@ -74,7 +74,7 @@ final class NodeWiring {
     private volatile @Nullable Rehearsals rehearsals;
 
     /// The components to close when the node terminates, in order of creation.
-    private final List<AutoCloseable> parts = new ArrayList<>();
+    private final List<AutoCloseable> components = new ArrayList<>();
 
     NodeWiring(
             ConfigurationReader reader,
@@ -88,20 +88,20 @@ final class NodeWiring {
     }
 
     /// Starts the member. If that fails, nothing is left running.
-    RunningNode start(Listeners listeners) throws NodeException, IOException, InterruptedException {
-        List<AutoCloseable> ofAgent = new ArrayList<>();
+    RunningNode start(ListenerDispatcher listeners) throws NodeException, IOException, InterruptedException {
+        List<AutoCloseable> closedByAgent = new ArrayList<>();
         try {
-            parts.add(listeners);
-            return started(listeners, ofAgent);
+            components.add(listeners);
+            return startComponents(listeners, closedByAgent);
         } catch (NodeException | IOException | InterruptedException | RuntimeException e) {
-            RunningNode.closeAll(parts);
-            RunningNode.closeAll(ofAgent);
+            RunningNode.closeAll(components);
+            RunningNode.closeAll(closedByAgent);
             throw e;
         }
     }
 
     private ConfigDocument initialDynamic(PostgresSettings first) throws InterruptedException {
-        ConfigDocument forNewCluster = local.firstDynamic();
+        ConfigDocument forNewCluster = local.initialDynamicConfig();
         if (first.hasUnfinishedBootstrap()) {
             return forNewCluster;
         }
@@ -123,43 +123,43 @@ final class NodeWiring {
 
     /// Creates and starts the components.
     ///
-    /// @param ofAgent collects the components that a started agent closes itself
-    private RunningNode started(Listeners listeners, List<AutoCloseable> ofAgent)
+    /// @param closedByAgent collects the components that a started agent closes itself
+    private RunningNode startComponents(ListenerDispatcher listeners, List<AutoCloseable> closedByAgent)
             throws NodeException, IOException, InterruptedException {
         TagConflicts.of(local.tags())
                 .forEach(conflict -> LOG.log(System.Logger.Level.WARNING, conflict));
         LiveSettings live = new LiveSettings(local);
-        PostgresSettings first = live.postgres(ClusterSettings.of(local.firstDynamic()));
-        ConfigHistoryFile history = added(parts, new ConfigHistoryFile(first.dataDir()));
+        PostgresSettings first = live.postgres(ClusterSettings.of(local.initialDynamicConfig()));
+        ConfigHistoryFile history = register(components, new ConfigHistoryFile(first.dataDir()));
         ConfigDocument dynamic = initialDynamic(first);
         ClusterSettings settings = ClusterSettings.of(dynamic);
         settings.problems().forEach(problem -> LOG.log(System.Logger.Level.WARNING, problem));
         PostgresSettings postgresSettings = live.postgres(settings);
         RestSettings restSettings = RestSettings.of(local.document().section("restapi"));
         // The journal reads its earlier entries while the other components start.
-        JournalFile journal = added(parts, journal(first.dataDir()));
+        JournalFile journal = register(components, startJournal(first.dataDir()));
 
-        SwappablePeers peers = added(ofAgent, new SwappablePeers(PeerClients.open(local)));
-        LocalServer server = new LocalServer(() -> manager(live, live.cluster(settings)));
-        ofAgent.add(server::detach);
+        SwappablePeers peers = register(closedByAgent, new SwappablePeers(PeerClients.open(local)));
+        LocalServer server = new LocalServer(() -> newManager(live, live.cluster(settings)));
+        closedByAgent.add(server::detach);
         PostgresManager postgres = server.attach();
-        LocalUpgrade disk =
+        LocalUpgrade localUpgrade =
                 new LocalUpgrade(
                         local.scope(),
                         local.name(),
                         first.dataDir(),
                         () -> live.section(live.cluster(settings)));
-        if (disk.stage().isSettled()) {
+        if (localUpgrade.stage().isSettled()) {
             refuseUnusable(postgres);
-        } else if (!disk.stage().isWhole()) {
+        } else if (!localUpgrade.stage().isConsistent()) {
             server.detach();
         }
         CompletableFuture<Boolean> duplicate = new CompletableFuture<>();
         DistributedConfigStore store =
-                added(
-                        ofAgent,
+                register(
+                        closedByAgent,
                         new DuplicateNameGuard(
-                                store(settings, postgresSettings),
+                                openDcs(settings, postgresSettings),
                                 peers,
                                 peers,
                                 local.scope(),
@@ -169,27 +169,27 @@ final class NodeWiring {
                                 () -> duplicate.complete(true)));
         Citus citus = citus(live, settings, postgres, postgresSettings, peers);
         Fencing fencing = Fencing.start(local, postgresSettings, time);
-        Watchdog watchdog = added(ofAgent, fencing.asOne());
+        Watchdog watchdog = register(closedByAgent, fencing.asWatchdog());
         PoolerSettings pooling = PoolerSettings.of(local.document().section("pgbouncer"));
         Poolers poolers =
                 pooling == null
                         ? null
-                        : added(parts, new Poolers(pooling, () -> psql(live.local()), peers, time));
+                        : register(components, new Poolers(pooling, () -> psql(live.local()), peers, time));
         if (citus != null) {
-            parts.add(citus);
+            components.add(citus);
         }
 
-        List<ServerListener> following =
-                new ArrayList<>(List.of(server.listener(disk), live.listener()));
+        List<ServerListener> serverListeners =
+                new ArrayList<>(List.of(server.listener(localUpgrade), live.listener()));
         if (poolers != null) {
-            following.add(poolers.listener());
+            serverListeners.add(poolers.listener());
         }
         if (citus != null) {
-            following.add(citus.listener());
+            serverListeners.add(citus.listener());
         }
         UpgradablePostgres upgradable =
                 new UpgradablePostgres(
-                        new ListenedPostgres(server.control(), following), server, disk);
+                        new NotifyingPostgresControl(server.control(), serverListeners), server, localUpgrade);
         HaAgent agent =
                 HaAgent.builder()
                         .scope(local.scope())
@@ -205,23 +205,23 @@ final class NodeWiring {
                         .records(postgres.newRecordStorage())
                         .software("tamada " + ProductVersion.OWN)
                         .build();
-        Reloaded everywhere =
+        ReloadHook reloadHook =
                 next -> {
                     fencing.checkReload(next, agent.status());
                     // An embedded DCS needs no check, because it rejects the addresses of another
                     // Raft group itself.
                     if (store.servers().isEmpty()
                             && DcsAddresses.differ(
-                                    providers.forSection(next.storeSection()),
+                                    providers.forSection(next.dcsSection()),
                                     live.given(),
                                     next)) {
                         DcsAddresses.check(
-                                next.storeSection(),
-                                observer(next, agent.status().settings(), next.citusGroup()),
+                                next.dcsSection(),
+                                openObserver(next, agent.status().settings(), next.citusGroup()),
                                 agent::status,
                                 time);
                     }
-                    store.reload(next.document().section(next.storeSection()));
+                    store.reload(next.document().section(next.dcsSection()));
                     host.configure(next);
                     journal.redact(new Redactor(next.secrets()));
                     fencing.reload(next);
@@ -238,17 +238,17 @@ final class NodeWiring {
                         peers,
                         host,
                         new ConfigRequests(agent, live, server, history, fencing),
-                        everywhere,
+                        reloadHook,
                         reloadAlarm,
                         rehearsed,
                         citus,
                         poolers);
-        parts.add(running.serve(restSettings));
-        parts.add(agent.listen(listeners));
-        NameCacheWarning names =
-                new NameCacheWarning(
-                        NameCache.duration(), text -> LOG.log(System.Logger.Level.WARNING, text));
-        parts.add(agent.listen(_ -> names.check(agent.status().settings().timings().ttl())));
+        components.add(running.serve(restSettings));
+        components.add(agent.listen(listeners));
+        DnsCacheWarning names =
+                new DnsCacheWarning(
+                        DnsCache.duration(), text -> LOG.log(System.Logger.Level.WARNING, text));
+        components.add(agent.listen(_ -> names.check(agent.status().settings().timings().ttl())));
         live.follow(agent);
         if (citus != null) {
             citus.join(agent);
@@ -256,24 +256,24 @@ final class NodeWiring {
         if (poolers != null) {
             poolers.join(agent);
         }
-        history.follow(agent);
+        history.startWriting(agent);
 
-        running.start(duplicate, parts);
-        PlatformThreads.start("tamada-tidy", upgradable::tidy);
+        running.start(duplicate, components);
+        PlatformThreads.start("tamada-tidy", upgradable::removeCheckLeftovers);
         return running;
     }
 
-    private PostgresManager manager(LiveSettings live, ClusterSettings cluster) {
+    private PostgresManager newManager(LiveSettings live, ClusterSettings cluster) {
         live.choosePrograms();
         PostgresManager manager =
                 new PostgresManager(live.postgres(cluster), time, live::effective);
 
         manager.expect(cluster);
-        live.addressBy(manager);
+        live.useAddressOf(manager);
         return manager;
     }
 
-    private static <T extends AutoCloseable> T added(List<AutoCloseable> list, T part) {
+    private static <T extends AutoCloseable> T register(List<AutoCloseable> list, T part) {
         list.add(part);
         return part;
     }
@@ -286,15 +286,15 @@ final class NodeWiring {
                 : "psql";
     }
 
-    private JournalFile journal(Path dataDir) {
+    private JournalFile startJournal(Path dataDir) {
         return JournalFile.start(
                 JournalSettings.of(local.document(), local.name().value(), dataDir),
                 new Redactor(local.secrets()));
     }
 
     /// Opens the DCS for this member.
-    private DistributedConfigStore store(ClusterSettings settings, PostgresSettings postgres) {
-        DcsProvider provider = providers.forSection(local.storeSection());
+    private DistributedConfigStore openDcs(ClusterSettings settings, PostgresSettings postgres) {
+        DcsProvider provider = providers.forSection(local.dcsSection());
         DcsProvider.Context context = context(local, settings, local.name(), local.citusGroup());
         if (Files.exists(SideFile.DYNAMIC_COPY.of(postgres.dataDir()))) {
             return provider.reopen(context);
@@ -302,9 +302,9 @@ final class NodeWiring {
         return postgres.restores() ? provider.openForRestore(context) : provider.open(context);
     }
 
-    private DistributedConfigStore observer(
+    private DistributedConfigStore openObserver(
             LocalConfiguration from, ClusterSettings settings, @Nullable Integer group) {
-        return providers.forSection(from.storeSection()).open(context(from, settings, null, group));
+        return providers.forSection(from.dcsSection()).open(context(from, settings, null, group));
     }
 
     private DcsProvider.Context context(
@@ -313,7 +313,7 @@ final class NodeWiring {
             @Nullable MemberName member,
             @Nullable Integer group) {
         return new DcsProvider.Context(
-                from.document().section(from.storeSection()),
+                from.document().section(from.dcsSection()),
                 from.namespace(),
                 from.scope(),
                 member,
@@ -334,7 +334,7 @@ final class NodeWiring {
                 ? null
                 : new Citus(
                         new CitusSettings(group, local.citusDatabases()),
-                        other -> observer(live.local(), settings, other),
+                        other -> openObserver(live.local(), settings, other),
                         database -> postgres.connect(database, CITUS_TIMEOUT),
                         postgresSettings.superuserLogin(),
                         (to, event, by) ->
@@ -353,7 +353,7 @@ final class NodeWiring {
         return switch (reply) {
             case MemberRelay.Reply.Answered(int status, _, String text) ->
                     status == 200 ? null : status + " " + text;
-            case MemberRelay.Reply.Silent(String problem) -> problem;
+            case MemberRelay.Reply.NoMemberResponse(String problem) -> problem;
         };
     }
 
@@ -380,8 +380,8 @@ final class NodeWiring {
     }
 
     /// Receives a reloaded configuration before the other components do.
-    interface Reloaded {
-        void with(LocalConfiguration local) throws IOException;
+    interface ReloadHook {
+        void apply(LocalConfiguration local) throws IOException;
     }
 
     private List<Finding> problems(LocalConfiguration local, @Nullable Poolers poolers) {

@@ -60,7 +60,7 @@ final class RunningNode implements HostProgram {
     private static final System.Logger CRITICAL = System.getLogger("io.tamada.ha.critical");
 
     /// The exit code of a shutdown that has left WAL unarchived.
-    private static final int WAL_LEFT = 6;
+    private static final int EXIT_WAL_UNARCHIVED = 6;
 
     private static final Duration RELOAD_WAIT = Duration.ofSeconds(1);
 
@@ -81,7 +81,7 @@ final class RunningNode implements HostProgram {
     private final Rehearsals rehearsals;
     private final NodeHost host;
     private final ConfigRequests configs;
-    private final NodeWiring.Reloaded reloaded;
+    private final NodeWiring.ReloadHook reloadHook;
     private final ReloadAlarm reloadAlarm;
     private final @Nullable Citus citus;
     private final @Nullable Poolers poolers;
@@ -96,7 +96,7 @@ final class RunningNode implements HostProgram {
 
     /// The manager of the server at the start of a graceful shutdown. It archives the remaining WAL
     /// afterwards.
-    private volatile @Nullable PostgresManager stopped;
+    private volatile @Nullable PostgresManager managerAtShutdown;
 
     /// Combines the components of a member.
     ///
@@ -109,7 +109,7 @@ final class RunningNode implements HostProgram {
             SwappablePeers peers,
             NodeHost host,
             ConfigRequests configs,
-            NodeWiring.Reloaded reloaded,
+            NodeWiring.ReloadHook reloadHook,
             ReloadAlarm reloadAlarm,
             Rehearsals rehearsals,
             @Nullable Citus citus,
@@ -122,7 +122,7 @@ final class RunningNode implements HostProgram {
         this.peers = peers;
         this.host = host;
         this.configs = configs;
-        this.reloaded = reloaded;
+        this.reloadHook = reloadHook;
         this.reloadAlarm = reloadAlarm;
         this.citus = citus;
         this.rehearsals = rehearsals;
@@ -181,12 +181,12 @@ final class RunningNode implements HostProgram {
     private synchronized void end(int code, List<AutoCloseable> parts) {
         rehearsals.close();
         closeAll(parts);
-        ended.complete(code == 0 && !hasArchivedAll() ? WAL_LEFT : code);
+        ended.complete(code == 0 && !archiveRemainingWal() ? EXIT_WAL_UNARCHIVED : code);
     }
 
-    private boolean hasArchivedAll() {
+    private boolean archiveRemainingWal() {
         try {
-            PostgresManager manager = stopped;
+            PostgresManager manager = managerAtShutdown;
             String problem = manager == null ? null : manager.finishArchiving();
             if (problem != null) {
                 LOG.log(
@@ -216,7 +216,7 @@ final class RunningNode implements HostProgram {
     /// Starts a graceful shutdown.
     void stop() {
         if (!ended.isDone() && stopping.compareAndSet(false, true)) {
-            stopped = configs.server().manager();
+            managerAtShutdown = configs.server().manager();
             host.stopping();
             agent.stop();
         }
@@ -235,13 +235,13 @@ final class RunningNode implements HostProgram {
     /// result.
     @Override
     public void reload() {
-        var _ = inBackground(RELOAD_WAIT.multipliedBy(2));
+        var _ = reloadInBackground(RELOAD_WAIT.multipliedBy(2));
     }
 
     @Override
     public ReloadOutcome reload(Duration atMost) {
         Deadline by = Deadline.after(agent.time(), atMost);
-        ReloadOutcome outcome = inBackground(atMost);
+        ReloadOutcome outcome = reloadInBackground(atMost);
         if (!(outcome instanceof ReloadOutcome.Applied)) {
             return outcome;
         }
@@ -258,7 +258,7 @@ final class RunningNode implements HostProgram {
 
     /// Runs a reload on a separate thread and waits for its outcome. The reload may replace the
     /// REST listener that received the request, which interrupts the waiting thread.
-    private ReloadOutcome inBackground(Duration atMost) {
+    private ReloadOutcome reloadInBackground(Duration atMost) {
         CompletableFuture<ReloadOutcome> own = new CompletableFuture<>();
         CompletableFuture<ReloadOutcome> queued = nextReload.compareAndExchange(null, own);
         if (queued == null) {
@@ -294,9 +294,9 @@ final class RunningNode implements HostProgram {
         host.reloading();
         boolean refused = true;
         try {
-            List<String> waiting = apply(read());
+            List<String> needRestart = apply(read());
             refused = false;
-            return waiting;
+            return needRestart;
         } catch (IOException | RuntimeException e) {
             LOG.log(
                     System.Logger.Level.ERROR,
@@ -335,27 +335,27 @@ final class RunningNode implements HostProgram {
     /// @return the changes that need a restart of the agent
     private List<String> apply(LocalConfiguration read) throws IOException {
         LocalConfiguration before = live.given();
-        List<String> waiting = new ArrayList<>();
-        LocalConfiguration next = read.reloadedOver(before, waiting);
-        if (!waiting.isEmpty()) {
+        List<String> needRestart = new ArrayList<>();
+        LocalConfiguration next = read.reloadedOver(before, needRestart);
+        if (!needRestart.isEmpty()) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "These changes take effect only after a restart of the agent: {0}",
-                    String.join(", ", waiting));
+                    String.join(", ", needRestart));
         } else if (next.document().sameText(before.document())) {
             LOG.log(System.Logger.Level.INFO, "No local configuration items changed.");
         }
         RestSettings restSettings = RestSettings.of(next.document().section("restapi"));
         PostgresSettings postgresSettings = live.postgres(next, agent.status().settings());
         HttpPeerClient nextPeers = PeerClients.open(next);
-        reloaded.with(next);
+        reloadHook.apply(next);
         try {
             RestServer serving = rest;
             if (serving != null) {
                 serving.reload(restSettings, transition(next));
             }
         } catch (IOException | RuntimeException e) {
-            reloaded.with(before);
+            reloadHook.apply(before);
             throw e;
         }
         TagConflicts.of(next.tags())
@@ -365,13 +365,13 @@ final class RunningNode implements HostProgram {
         rehearsals.reloaded();
         agent.reload(live.member(postgresSettings, restSettings));
 
-        return waiting;
+        return needRestart;
     }
 
     @Override
     public void groupEvent(Map<String, @Nullable Object> event) throws InterruptedException {
         if (citus != null) {
-            citus.hear(event);
+            citus.handleEvent(event);
         }
     }
 
@@ -413,7 +413,7 @@ final class RunningNode implements HostProgram {
                 .transitionalSettings(
                         transitional.isEmpty() ? null : String.join(", ", transitional))
                 .upgradeCheck(postgres.checking())
-                .dcsVoter(live.local().storeListenSetting().isPresent())
+                .dcsVoter(live.local().dcsListenSetting().isPresent())
                 .build();
     }
 
@@ -426,7 +426,7 @@ final class RunningNode implements HostProgram {
 
     @Override
     public Map<String, Object> upgradeFacts() throws InterruptedException {
-        String binDir = UpgradedPrograms.instead(live.given());
+        String binDir = UpgradedPrograms.replacementBinDir(live.given());
         Map<String, Object> facts = new TreeMap<>(postgres.offer(agent.status()).document());
         facts.putAll(postgres.space());
         if (binDir != null) {

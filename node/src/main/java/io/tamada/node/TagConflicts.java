@@ -18,13 +18,13 @@ final class TagConflicts {
     }
 
     private static void check(Tags tags, String flag, String priority, List<String> found) {
-        Object never = tags.all().get(flag);
-        Object rank = tags.all().get(priority);
-        if (never == null || rank == null) {
+        Object flagValue = tags.all().get(flag);
+        Object priorityValue = tags.all().get(priority);
+        if (flagValue == null || priorityValue == null) {
             return;
         }
-        boolean flagged = Values.bool(never).orElse(false);
-        long number = Values.integer(rank).orElse(1);
+        boolean flagged = Values.bool(flagValue).orElse(false);
+        long number = Values.integer(priorityValue).orElse(1);
         if (flagged == (number > 0)) {
             String word = flagged ? "True" : "False";
             found.add(
@@ -35,7 +35,7 @@ final class TagConflicts {
                             + " and "
                             + priority
                             + ": "
-                            + rank
+                            + priorityValue
                             + ". Defaulting to "
                             + flag
                             + ": "

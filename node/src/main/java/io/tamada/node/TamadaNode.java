@@ -38,9 +38,9 @@ public final class TamadaNode implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final RunningNode running;
-    private final Listeners listeners;
+    private final ListenerDispatcher listeners;
     private final ApiThreads threads;
-    private final AtomicReference<CodeSettings> settings;
+    private final AtomicReference<ProgrammaticSettings> settings;
     private final boolean fromMap;
 
     /// Wraps a started node.
@@ -49,9 +49,9 @@ public final class TamadaNode implements AutoCloseable {
     /// @param fromMap false if the node is configured from a file or the environment
     TamadaNode(
             RunningNode running,
-            Listeners listeners,
+            ListenerDispatcher listeners,
             ApiThreads threads,
-            AtomicReference<CodeSettings> settings,
+            AtomicReference<ProgrammaticSettings> settings,
             boolean fromMap) {
         this.fromMap = fromMap;
         this.running = running;
@@ -167,7 +167,7 @@ public final class TamadaNode implements AutoCloseable {
             throw new IllegalStateException(
                     "this node is configured from a file or the environment; change the settings there and call reload()");
         }
-        reloadWith(new CodeSettings(ConfigDocument.of(changed), ConfigDocument.EMPTY));
+        reloadWith(new ProgrammaticSettings(ConfigDocument.of(changed), ConfigDocument.EMPTY));
     }
 
     /// Changes one value and applies the configuration, for example to rotate a password. The value
@@ -178,15 +178,15 @@ public final class TamadaNode implements AutoCloseable {
     /// @throws NodeException if it is rejected; the previous value stays in effect
     /// @throws IllegalArgumentException if the value's type is not [converted][ConfigDocument#of]
     public synchronized void reload(String path, Object value) throws NodeException {
-        CodeSettings now = Objects.requireNonNull(settings.get());
+        ProgrammaticSettings now = Objects.requireNonNull(settings.get());
         reloadWith(
-                new CodeSettings(
+                new ProgrammaticSettings(
                         now.given(),
                         now.reloaded().with(path, Objects.requireNonNull(value, path))));
     }
 
-    private void reloadWith(CodeSettings changed) throws NodeException {
-        CodeSettings before = settings.getAndSet(changed);
+    private void reloadWith(ProgrammaticSettings changed) throws NodeException {
+        ProgrammaticSettings before = settings.getAndSet(changed);
         try {
             reload();
         } catch (NodeException e) {

@@ -11,13 +11,13 @@ class ApiThreadsTest {
     private final ApiThreads threads = new ApiThreads();
 
     @Test
-    void aCallRunsOnAThreadOfTheNode() throws InterruptedException {
+    void a_call_runs_on_a_thread_of_the_node() throws InterruptedException {
         assertThat(threads.call(RuntimeException.class, () -> Thread.currentThread().getName()))
                 .isEqualTo("tamada-api");
     }
 
     @Test
-    void theCallerGetsTheFailure() {
+    void the_caller_gets_the_failure() {
         NodeException refusal = new NodeException("refused");
         assertThatThrownBy(() ->
                         threads.callUninterruptibly(
@@ -29,7 +29,7 @@ class ApiThreadsTest {
     }
 
     @Test
-    void anInterruptReachesTheCall() {
+    void an_interrupt_reaches_the_call() {
         Thread.currentThread().interrupt();
         assertThatThrownBy(() ->
                         threads.call(

@@ -20,13 +20,13 @@ class ConfigHistoryTest {
     }
 
     @Test
-    void itKeepsTenChangesAcrossARestart() {
+    void it_keeps_ten_changes_across_a_restart() {
         ConfigHistory history = ConfigHistory.EMPTY;
         for (int i = 1; i <= 30; i++) {
             history = history.with(ttl(i), Instant.ofEpochSecond(i));
         }
 
-        ConfigHistory read = ConfigHistory.parse(history.text(), ttl(30));
+        ConfigHistory read = ConfigHistory.parse(history.toJson(), ttl(30));
 
         assertThat(read).isEqualTo(history);
         assertThat(read.previous(ttl(30), 10)).contains(ttl(20));
@@ -35,7 +35,7 @@ class ConfigHistoryTest {
     }
 
     @Test
-    void aPauseIsNeitherAChangeNorUndone() {
+    void a_pause_is_neither_a_change_nor_undone() {
         ConfigHistory history =
                 ConfigHistory.EMPTY
                         .with(paused(1), Instant.EPOCH)
@@ -47,7 +47,7 @@ class ConfigHistoryTest {
     }
 
     @Test
-    void aChangeThatTheMemberHasNotSeenYetIsTheOneToUndo() {
+    void a_change_that_the_member_has_not_seen_yet_is_the_one_to_undo() {
         ConfigHistory history =
                 ConfigHistory.EMPTY.with(ttl(1), Instant.EPOCH).with(ttl(2), Instant.EPOCH);
 
@@ -76,8 +76,8 @@ class ConfigHistoryTest {
     }
 
     @Test
-    void itStoresNoSecret() {
-        assertThat(of(withPassword("hunter", 1), withPassword("falcon", 1), ttl(1)).text())
+    void it_stores_no_secret() {
+        assertThat(of(withPassword("hunter", 1), withPassword("falcon", 1), ttl(1)).toJson())
                 .contains("push --password ****** %p")
                 .doesNotContain("hunter", "falcon", "first", "second")
                 // Release 0.7.0 would restore the masks in such a field.
@@ -85,20 +85,20 @@ class ConfigHistoryTest {
     }
 
     @Test
-    void anUndoKeepsTheSecretsThatHaveNotChanged() {
+    void an_undo_keeps_the_secrets_that_have_not_changed() {
         ConfigDocument current = withPassword("hunter", 2);
-        String text = of(withPassword("hunter", 1), current).text();
+        String text = of(withPassword("hunter", 1), current).toJson();
 
         assertThat(ConfigHistory.parse(text, current).previous(current, 1))
                 .contains(withPassword("hunter", 1));
     }
 
     @Test
-    void aChangedSecretIsAChangeAndStaysMaskedInAnUndo() {
+    void a_changed_secret_is_a_change_and_stays_masked_in_an_undo() {
         ConfigDocument last = withPassword("falcon", 1);
         ConfigDocument current = withPassword("falcon", 2);
         ConfigHistory history =
-                ConfigHistory.parse(of(withPassword("hunter", 1), last).text(), last)
+                ConfigHistory.parse(of(withPassword("hunter", 1), last).toJson(), last)
                         .with(current, Instant.EPOCH);
 
         assertThat(history.changes().get(1).changes())
@@ -111,16 +111,16 @@ class ConfigHistoryTest {
     }
 
     @Test
-    void aSecretThatChangedWhileTheMemberWasDownIsNotTakenForTheEarlierOne() {
+    void a_secret_that_changed_while_the_member_was_down_is_not_taken_for_the_earlier_one() {
         ConfigDocument last = withPassword("hunter", 1);
-        ConfigHistory read = ConfigHistory.parse(of(last).text(), last);
+        ConfigHistory read = ConfigHistory.parse(of(last).toJson(), last);
 
         assertThat(read.previous(withPassword("falcon", 1), 1).orElseThrow().at("tool.api_token"))
                 .isEqualTo("******");
     }
 
     @Test
-    void theHistoryOfAnEarlierReleaseLosesItsSecrets() {
+    void the_history_of_an_earlier_release_loses_its_secrets() {
         String stored =
                 """
                 [{"time": "2026-01-02T00:00:00Z", "config": {"ttl": 2}},
@@ -129,7 +129,7 @@ class ConfigHistoryTest {
 
         ConfigHistory read = ConfigHistory.parse(stored, ttl(2));
 
-        assertThat(read.text()).doesNotContain("hunter");
+        assertThat(read.toJson()).doesNotContain("hunter");
         assertThat(read.previous(ttl(2), 1)).contains(ttl(1).with("password", "******"));
     }
 
@@ -138,7 +138,7 @@ class ConfigHistoryTest {
     }
 
     @Test
-    void anUndoKeepsTheSecretOfACommandThatWasEdited() {
+    void an_undo_keeps_the_secret_of_a_command_that_was_edited() {
         ConfigDocument first = command("PGPASSWORD=hunter push s3://me:owl@a");
         ConfigDocument second = command("PGPASSWORD=hunter push s3://me:owl@b");
         ConfigDocument third = command("PGPASSWORD=falcon push s3://me:owl@c");
@@ -149,7 +149,7 @@ class ConfigHistoryTest {
     }
 
     @Test
-    void anUndoKeepsTheSecretOfEachEditedRule() {
+    void an_undo_keeps_the_secret_of_each_edited_rule() {
         String rule = "host all all %s ldap ldapbindpasswd=%s";
         ConfigDocument before =
                 ttl(1).with("pg_hba", List.of(rule.formatted("a", "x"), rule.formatted("b", "y")));
@@ -160,14 +160,14 @@ class ConfigHistoryTest {
     }
 
     @Test
-    void aParameterThatIsOnlyNamedLikeASecretIsUndone() {
+    void a_parameter_that_is_only_named_like_a_secret_is_undone() {
         ConfigDocument before = ttl(1).with("md5_password_warnings", "off");
 
         assertThat(of(before).previous(ttl(1), 1)).contains(before);
     }
 
     @Test
-    void thePunctuationAfterASecretIsKept() {
+    void the_punctuation_after_a_secret_is_kept() {
         ConfigDocument before = command("export PGPASSWORD=a;b; psql 'password=c' --pass 'd e'f");
 
         assertThat(of(before).previous(ttl(1), 1))

@@ -30,7 +30,7 @@ class DoctorServerTest {
     private int practices;
 
     @Test
-    void everyFaultOfARunningServerIsNamed() throws Exception {
+    void every_fault_of_a_running_server_is_named() throws Exception {
         int port = FreePorts.next();
         try (PlainServer server =
                 PlainServer.start(
@@ -44,7 +44,7 @@ class DoctorServerTest {
                     .as("a healthy server")
                     .singleElement()
                     .asString()
-                    .startsWith(Practice.NOTE)
+                    .startsWith(DoctorFixture.NOTE)
                     .contains("WAL is not archived");
             assertThat(leader(server)).as("a healthy leader").isEmpty();
 
@@ -105,7 +105,7 @@ class DoctorServerTest {
 
     /// The server belongs to the member that is examined.
     private List<String> own(PlainServer server) throws IOException {
-        Practice practice = practice();
+        DoctorFixture practice = practice();
         practice.yaml =
                 practice.yaml
                         .replaceFirst("bin_dir: .*", "bin_dir: " + PlainServer.programs())
@@ -120,7 +120,7 @@ class DoctorServerTest {
 
     /// The server is that of another member, who leads.
     private List<String> leader(PlainServer server) throws IOException {
-        Practice practice = practice();
+        DoctorFixture practice = practice();
         practice.shows(
                 practice.cluster()
                         .member(
@@ -132,7 +132,7 @@ class DoctorServerTest {
         return practice.examine();
     }
 
-    private Practice practice() throws IOException {
-        return new Practice(directory.resolve("practice" + practices++));
+    private DoctorFixture practice() throws IOException {
+        return new DoctorFixture(directory.resolve("practice" + practices++));
     }
 }

@@ -47,7 +47,7 @@ class DoctorTest {
     private final Map<String, Seed> seeds = new LinkedHashMap<>();
 
     private interface Seed {
-        void sow(Practice practice) throws Exception;
+        void sow(DoctorFixture practice) throws Exception;
     }
 
     /// @param named what the finding has to say
@@ -69,15 +69,15 @@ class DoctorTest {
     }
 
     @Test
-    void nothingIsWrongWithAFirstMember() throws IOException {
-        Practice practice = new Practice(directory.resolve("first"));
+    void nothing_is_wrong_with_a_first_member() throws IOException {
+        DoctorFixture practice = new DoctorFixture(directory.resolve("first"));
         assertThat(practice.examine()).isEmpty();
         assertThat(practice.code).isZero();
     }
 
     @Test
-    void nothingIsWrongWithAMemberThatHasDataAndPeersAndCertificates() throws Exception {
-        Practice practice = new Practice(directory.resolve("second"));
+    void nothing_is_wrong_with_a_member_that_has_data_and_peers_and_certificates() throws Exception {
+        DoctorFixture practice = new DoctorFixture(directory.resolve("second"));
         practice.fillData();
         certificate(practice, "127.0.0.2", Duration.ZERO);
         try (Peer peer = new Peer(practice.time.wall())) {
@@ -88,8 +88,8 @@ class DoctorTest {
     }
 
     @Test
-    void aCommandIsSplitAsTheAgentSplitsIt() throws IOException {
-        Practice practice = new Practice(directory.resolve("quoted"));
+    void a_command_is_split_as_the_agent_splits_it() throws IOException {
+        DoctorFixture practice = new DoctorFixture(directory.resolve("quoted"));
         practice.script("on start.sh", "true\n");
         practice.edit(
                 "  pgpass:",
@@ -100,8 +100,8 @@ class DoctorTest {
     }
 
     @Test
-    void theOldestSupportedVersionIsNoProblem() throws IOException {
-        Practice practice = new Practice(directory.resolve("oldest"));
+    void the_oldest_supported_version_is_no_problem() throws IOException {
+        DoctorFixture practice = new DoctorFixture(directory.resolve("oldest"));
         practice.fillData();
         for (String name : List.of("postgres", "pg_ctl", "initdb", "pg_basebackup", "pg_rewind")) {
             practice.program(name, "9.6.24");
@@ -117,12 +117,12 @@ class DoctorTest {
     }
 
     @Test
-    void theCodeTellsWarningsFromProblems() throws IOException {
-        Practice warned = new Practice(directory.resolve("warned"));
+    void the_exit_code_distinguishes_warnings_from_problems() throws IOException {
+        DoctorFixture warned = new DoctorFixture(directory.resolve("warned"));
         warned.yaml += "lease_guard: off\nwatchdog: {mode: off}\n";
         warned.examine();
         assertThat(warned.code).isEqualTo(3);
-        Practice refused = new Practice(directory.resolve("refused"));
+        DoctorFixture refused = new DoctorFixture(directory.resolve("refused"));
         refused.edit("scope: demo", "scope: demo\nsocpe: x");
         refused.edit("name: node1", "");
         refused.examine();
@@ -132,7 +132,7 @@ class DoctorTest {
     /// Starts some hundred programs, of which each may have to wait on a busy machine.
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void everySeededFaultIsNamed() throws Exception {
+    void every_seeded_fault_is_named() throws Exception {
         configuration();
         machine();
         programs();
@@ -150,7 +150,7 @@ class DoctorTest {
             named = "user.name",
             matches = "root",
             disabledReason = "root ignores file permissions, and may not use a data directory")
-    void unusableDirectoriesAreNamedToAnUnprivilegedUser() throws Exception {
+    void unusable_directories_are_named_to_an_unprivileged_user() throws Exception {
         fault(
                 "holiday.jpg",
                 practice -> {
@@ -171,7 +171,7 @@ class DoctorTest {
         List<String> missed = new ArrayList<>();
         int number = 0;
         for (Map.Entry<String, Seed> seed : seeds.entrySet()) {
-            Practice practice = new Practice(directory.resolve("practice" + number++));
+            DoctorFixture practice = new DoctorFixture(directory.resolve("practice" + number++));
             seed.getValue().sow(practice);
             List<String> said = practice.examine();
             if (said.stream().noneMatch(each -> each.contains(seed.getKey()))) {
@@ -413,7 +413,7 @@ class DoctorTest {
     }
 
     /// The peer ends with the test's last answer; one that is asked but once needs no more.
-    private static void clock(Practice practice, Duration ahead) throws IOException {
+    private static void clock(DoctorFixture practice, Duration ahead) throws IOException {
         Peer peer = new Peer(practice.time.wall().plus(ahead));
         practice.shows(peer.in(practice));
     }
@@ -466,7 +466,7 @@ class DoctorTest {
     }
 
     /// Gives the REST API a certificate, at a moment counted from when that becomes valid.
-    private static void certificate(Practice practice, String address, Duration later)
+    private static void certificate(DoctorFixture practice, String address, Duration later)
             throws IOException, InterruptedException, CertificateException {
         Certificates authority = Certificates.authority(practice.home.resolve("tls"));
         Certificates.Signed signed = authority.sign("node1", address);
@@ -528,7 +528,7 @@ class DoctorTest {
             }
         }
 
-        ClusterView.Builder in(Practice practice) {
+        ClusterView.Builder in(DoctorFixture practice) {
             return practice.cluster()
                     .member(
                             MemberStatus.builder(MemberName.of("node2"))

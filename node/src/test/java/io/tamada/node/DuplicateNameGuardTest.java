@@ -96,7 +96,7 @@ class DuplicateNameGuardTest {
     }
 
     @Test
-    void nothingIsWrittenBeforeTheCheckAndAllAfterIt() throws InterruptedException {
+    void writes_are_blocked_until_the_check_has_passed() throws InterruptedException {
         DuplicateNameGuard guard = guard(null);
 
         assertThat(guard.write(ownEntry(), Precondition.whatever(), soon()))
@@ -108,7 +108,7 @@ class DuplicateNameGuardTest {
     }
 
     @Test
-    void aLivingNodeOfTheNameShutsTheStore() throws InterruptedException {
+    void a_running_node_with_the_same_name_blocks_dcs_access() throws InterruptedException {
         registered(OTHER);
         DuplicateNameGuard guard = guard(OTHER);
 
@@ -120,7 +120,7 @@ class DuplicateNameGuardTest {
     }
 
     @Test
-    void aDeadOneOrOurselvesDoNot() throws InterruptedException {
+    void a_dead_node_or_this_agent_itself_is_not_a_duplicate() throws InterruptedException {
         registered(OTHER);
         assertThat(guard(null).read(soon())).isInstanceOf(ReadResult.Seen.class);
         registered(OWN);
@@ -129,7 +129,7 @@ class DuplicateNameGuardTest {
     }
 
     @Test
-    void aPatroniThatRunsUnderTheSameAddressIsATwin() throws InterruptedException {
+    void a_patroni_at_the_same_address_is_a_duplicate() throws InterruptedException {
         registered(OWN);
         status = statusSeenAt(1);
 
@@ -138,7 +138,7 @@ class DuplicateNameGuardTest {
     }
 
     @Test
-    void aTamadaThatRunsUnderTheSameAddressIsATwin() throws InterruptedException {
+    void another_tamada_at_the_same_address_is_a_duplicate() throws InterruptedException {
         registeredFrom("elsewhere", 1);
         status = statusSeenAt(1);
 
@@ -147,7 +147,7 @@ class DuplicateNameGuardTest {
     }
 
     @Test
-    void aForeignKeyIsATwinOnlyOnceItIsRewritten() throws InterruptedException {
+    void the_key_of_another_agent_shows_a_duplicate_only_when_it_is_rewritten() throws InterruptedException {
         registeredFrom("elsewhere", 1);
         DuplicateNameGuard guard = guard(null);
         assertThat(guard.read(soon())).isInstanceOf(ReadResult.Seen.class);
@@ -159,7 +159,7 @@ class DuplicateNameGuardTest {
     }
 
     @Test
-    void aRunningMemberIsNotStoppedByAKeyThatACopyWrites() throws InterruptedException {
+    void a_running_member_is_not_stopped_by_a_key_that_a_copy_writes() throws InterruptedException {
         registeredFrom("rebooted", 1);
         DuplicateNameGuard guard = guard(null);
         for (String location : List.of("here", "elsewhere", "third")) {
@@ -172,7 +172,7 @@ class DuplicateNameGuardTest {
 
     /// Its address was written otherwise before the last start, and the store still has it so.
     @Test
-    void ourselvesUnderAFormerAddressAreNoTwin() throws InterruptedException {
+    void this_agent_at_its_former_address_is_not_a_duplicate() throws InterruptedException {
         for (String former : List.of("http://localhost:8008/patroni", "http://0.0.0.0:8008/x")) {
             registered(former);
             for (String host : List.of("127.0.0.1", "")) {

@@ -20,8 +20,8 @@ class LiveSettingsTest {
     @TempDir private Path directory;
 
     @Test
-    void theAddressesThatClientsAreTold() throws Exception {
-        Practice practice = new Practice(directory.resolve("node"));
+    void the_member_publishes_its_configured_addresses() throws Exception {
+        DoctorFixture practice = new DoctorFixture(directory.resolve("node"));
         practice.edit("postgresql:\n  listen", "postgresql:\n  proxy_address: db1:6432\n  listen");
         Files.writeString(practice.file, practice.yaml);
         DcsProviders providers = DcsProviders.visibleTo(getClass().getClassLoader());

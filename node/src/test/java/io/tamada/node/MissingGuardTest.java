@@ -46,7 +46,7 @@ class MissingGuardTest {
     }
 
     @Test
-    void withoutAWatchdogTheStartIsRefusedAsTheValidationSays() throws IOException {
+    void without_a_watchdog_both_the_start_and_the_validation_fail() throws IOException {
         LocalConfiguration local = read("watchdog: {mode: off}");
 
         assertThat(refusals(local))
@@ -59,7 +59,7 @@ class MissingGuardTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"lease_guard: off", "watchdog: {device: /dev/null}"})
-    void aWatchdogOrTheChoiceOfTheUserAllowsIt(String setting) throws Exception {
+    void a_watchdog_or_lease_guard_off_allows_the_start(String setting) throws Exception {
         LocalConfiguration local = read(setting);
 
         assertThat(refusals(local)).isEmpty();
@@ -67,14 +67,14 @@ class MissingGuardTest {
     }
 
     @Test
-    void aGuardThatWorksPassesItsTrial() throws IOException {
+    void a_guard_that_works_passes_its_trial() throws IOException {
         System.clearProperty(HOME);
 
         assertThat(refusals(read("watchdog: {mode: off}"))).isEmpty();
     }
 
     private LocalConfiguration read(String more) throws IOException {
-        Practice practice = new Practice(directory.resolve("node"));
+        DoctorFixture practice = new DoctorFixture(directory.resolve("node"));
         Files.writeString(practice.file, practice.yaml + more);
         return new ConfigurationReader(
                         practice.file,
@@ -94,7 +94,7 @@ class MissingGuardTest {
                         local,
                         new LiveSettings(local).postgres(ClusterSettings.DEFAULT),
                         new SystemTime())
-                .asOne()
+                .asWatchdog()
                 .close();
     }
 }

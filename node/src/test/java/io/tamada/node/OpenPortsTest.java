@@ -40,7 +40,7 @@ class OpenPortsTest {
                 "self_addr: '127.0.0.1:1'                           | false",
                 "partner_addrs: ['10.0.0.1:1']                      | false"
             })
-    void anOpenRaftPortIsRefused(String section, boolean open) {
+    void an_open_raft_port_is_refused(String section, boolean open) {
         assertThat(
                         read("raft: {" + section + "}").findings().stream()
                                 .filter(found -> found.severity() == Diagnostic.Severity.REFUSED)

@@ -28,7 +28,7 @@ class OverriddenSettingsTest {
                     {}                          | {parameters: {max_connections: 1}} | {parameters: {max_connections: 2}}  | ''
                     {parameters: {work_mem: 1}} | {}                                 | {parameters: {a: 2}}                | ''
                     """)
-    void aChangedSettingIsNamedIfItWillNotHaveItsNewValue(
+    void a_changed_setting_is_named_if_it_will_not_have_its_new_value(
             String before, String after, String local, String expected) {
         assertThat(String.join(", ", OverriddenSettings.of(yaml(before), yaml(after), yaml(local))))
                 .isEqualTo(expected);

@@ -38,8 +38,8 @@ class ReloadTest {
             named = "user.name",
             matches = "root",
             disabledReason = "a node refuses to run as root")
-    void aConfigurationCountsAsAWholeOrNotAtAll() throws Exception {
-        Practice practice = withoutStore();
+    void a_reload_applies_the_whole_configuration_or_nothing() throws Exception {
+        DoctorFixture practice = withoutStore();
         URI command = URI.create(origin(practice) + "/sigterm");
         try (TamadaNode node = TamadaNode.fromConfig(practice.file).start()) {
             practice.edit("restapi:\n", "restapi:\n" + GUARDED);
@@ -65,8 +65,8 @@ class ReloadTest {
             named = "user.name",
             matches = "root",
             disabledReason = "a node refuses to run as root")
-    void aRefusalIsReturnedAndIsAnAlarmUntilAReloadSucceeds() throws Exception {
-        Practice practice = withoutStore();
+    void a_refusal_is_returned_and_is_an_alarm_until_a_reload_succeeds() throws Exception {
+        DoctorFixture practice = withoutStore();
         Certificates.Signed signed =
                 Certificates.authority(directory.resolve("tls")).sign("node", "127.0.0.2");
         practice.yaml +=
@@ -96,17 +96,17 @@ class ReloadTest {
         }
     }
 
-    private Practice withoutStore() throws IOException {
-        Practice practice = new Practice(directory.resolve("node"));
+    private DoctorFixture withoutStore() throws IOException {
+        DoctorFixture practice = new DoctorFixture(directory.resolve("node"));
         practice.yaml += "lease_guard: off\nwatchdog: {mode: off}\n";
         Files.writeString(practice.file, practice.yaml);
         ReadResult silence = new ReadResult.Unknown("no store");
         ShelfProvider.STOCK.put(
-                practice.home.toString(), new ShownStore(silence, practice.time, Duration.ZERO));
+                practice.home.toString(), new ReadOnlyDcs(silence, practice.time, Duration.ZERO));
         return practice;
     }
 
-    private String origin(Practice practice) {
+    private String origin(DoctorFixture practice) {
         DcsProviders providers = DcsProviders.visibleTo(getClass().getClassLoader());
         LocalConfiguration configuration =
                 new ConfigurationReader(practice.file, Map.of(), providers).read();
@@ -141,8 +141,8 @@ class ReloadTest {
             named = "user.name",
             matches = "root",
             disabledReason = "a node refuses to run as root")
-    void aValueFromCodeOverridesTheFileAndOutlastsItsReload() throws Exception {
-        Practice practice = withoutStore();
+    void a_value_from_code_overrides_the_file_and_outlasts_its_reload() throws Exception {
+        DoctorFixture practice = withoutStore();
         URI command = URI.create(origin(practice) + "/sigterm");
         try (TamadaNode node =
                 TamadaNode.fromConfig(practice.file).set("name", "from-code").start()) {
@@ -167,7 +167,7 @@ class ReloadTest {
     }
 
     @Test
-    void nullLeavesASettingUnsetButCannotOverrideAFile() {
+    void null_leaves_a_setting_unset_but_cannot_override_a_file() {
         assertThatThrownBy(() -> TamadaNode.builder().set("name", "a").set("scope", null).start())
                 .isInstanceOf(NodeException.class)
                 .hasMessageContaining("scope");

@@ -49,12 +49,12 @@ class RestAccessTest {
                 "listen: '127.0.0.2:1'                                          | false",
                 "listen: '::1:1'                                                | false"
             })
-    void theRefusalOfOtherHostsIsAnnounced(String section, boolean refused) {
+    void an_api_that_refuses_other_hosts_gets_a_warning(String section, boolean refused) {
         assertThat(notices("restapi: {" + section + "}").contains(ONLY_MEMBERS)).isEqualTo(refused);
     }
 
     @Test
-    void aCertificateThatTheMembersWouldRejectIsAnnounced() throws Exception {
+    void a_certificate_that_the_members_would_reject_gets_a_warning() throws Exception {
         Certificates servers = Certificates.authority(directory.resolve("servers"));
         Path clients = Certificates.authority(directory.resolve("clients")).ca();
         String restapi =
@@ -68,8 +68,8 @@ class RestAccessTest {
     }
 
     @Test
-    void theDoctorWarns() throws IOException {
-        Practice practice = new Practice(directory.resolve("node"));
+    void the_doctor_warns() throws IOException {
+        DoctorFixture practice = new DoctorFixture(directory.resolve("node"));
         practice.edit("restapi:\n  listen: 127.0.0.2", "restapi:\n  listen: 0.0.0.0");
 
         assertThat(practice.examine().toString()).contains(ONLY_MEMBERS);

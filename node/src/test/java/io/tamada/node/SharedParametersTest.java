@@ -30,7 +30,7 @@ class SharedParametersTest {
 
     @ParameterizedTest
     @EnumSource(ControlledParameter.class)
-    void bothTakeTheSameValues(ControlledParameter parameter) {
+    void the_validation_and_the_manager_accept_the_same_values(ControlledParameter parameter) {
         String name = "postgresql.parameters." + parameter.name().toLowerCase(Locale.ROOT);
         List<Setting> found = settings.stream().filter(s -> s.name().equals(name)).toList();
         if (parameter.isFixed()) {

@@ -29,7 +29,7 @@ class SwappablePeersTest {
 
     /// Else a reload could cost a primary without a store the consent that keeps it.
     @Test
-    void aQuestionThatIsUnderWayGetsItsAnswer() throws Exception {
+    void a_request_in_flight_completes_after_the_client_is_replaced() throws Exception {
         CountDownLatch asked = new CountDownLatch(1);
         CountDownLatch swapped = new CountDownLatch(1);
         HttpServer server =

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class TagConflictsTest {
 
     @Test
-    void contradictionsAreNamedInTheSentencesThatToolsLookFor() {
+    void conflicts_are_reported_with_the_messages_of_patroni() {
         assertThat(TagConflicts.of(new Tags(Map.of("nofailover", true, "failover_priority", 1))))
                 .containsExactly(
                         "Conflicting configuration between nofailover: True and failover_priority: 1."
@@ -21,7 +21,7 @@ class TagConflictsTest {
     }
 
     @Test
-    void tagsThatAgreeAreFine() {
+    void tags_that_agree_are_fine() {
         assertThat(TagConflicts.of(new Tags(Map.of("nofailover", true, "failover_priority", 0))))
                 .isEmpty();
         assertThat(TagConflicts.of(new Tags(Map.of("nosync", false)))).isEmpty();

@@ -67,7 +67,7 @@ class UnfencedLeaderTest {
     }
 
     @Test
-    void anUnfencedLeaderWarnsOnceAndShowsItInItsStatus() {
+    void an_unfenced_leader_warns_once_and_shows_it_in_its_status() {
         NodeStatus status = lead(Watchdog.NONE);
 
         assertThat(status.fenced()).isFalse();
@@ -80,7 +80,7 @@ class UnfencedLeaderTest {
     }
 
     @Test
-    void oneFenceIsEnough() {
+    void one_fence_is_enough() {
         NodeStatus status = lead(Watchdog.both(Watchdog.NONE, new WorkingWatchdog()));
 
         assertThat(status.fenced()).isTrue();
@@ -89,8 +89,8 @@ class UnfencedLeaderTest {
     }
 
     @Test
-    void doctorWarnsWhenBothAreOff() throws IOException {
-        Practice practice = new Practice(directory.resolve("node"));
+    void doctor_warns_when_both_are_off() throws IOException {
+        DoctorFixture practice = new DoctorFixture(directory.resolve("node"));
         practice.yaml += "lease_guard: off\nwatchdog: {mode: off}\n";
 
         assertThat(practice.examine()).singleElement().asString().contains(UNFENCED, "split-brain");
@@ -98,8 +98,8 @@ class UnfencedLeaderTest {
     }
 
     @Test
-    void doctorWarnsWhenTheGuardIsOffAndTheWatchdogDeviceIsMissing() throws IOException {
-        Practice practice = new Practice(directory.resolve("node"));
+    void doctor_warns_when_the_guard_is_off_and_the_watchdog_device_is_missing() throws IOException {
+        DoctorFixture practice = new DoctorFixture(directory.resolve("node"));
         practice.yaml +=
                 "lease_guard: off\nwatchdog: {device: " + directory.resolve("none") + "}\n";
 
@@ -107,11 +107,11 @@ class UnfencedLeaderTest {
     }
 
     @Test
-    void doctorAcceptsAWatchdogAlone() throws IOException {
+    void doctor_accepts_a_watchdog_alone() throws IOException {
         Path device = Files.createFile(directory.resolve("watchdog"));
         // A device that only root can open does not count.
         Files.setPosixFilePermissions(device, PosixFilePermissions.fromString("rw-rw-rw-"));
-        Practice practice = new Practice(directory.resolve("node"));
+        DoctorFixture practice = new DoctorFixture(directory.resolve("node"));
         practice.yaml += "lease_guard: off\nwatchdog: {device: " + device + "}\n";
 
         assertThat(practice.examine()).isEmpty();

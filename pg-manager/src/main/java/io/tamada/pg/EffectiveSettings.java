@@ -21,7 +21,7 @@ final class EffectiveSettings implements Supplier<ServerSettings> {
     EffectiveSettings(
             ServerSettings local,
             @Nullable Function<ClusterSettings, @Nullable ServerSettings> effective) {
-        this.effective = effective == null ? this::overDynamic : effective;
+        this.effective = effective == null ? this::mergeWithDynamic : effective;
         this.local = local;
         current = local;
     }
@@ -37,16 +37,16 @@ final class EffectiveSettings implements Supplier<ServerSettings> {
     }
 
     /// Applies a dynamic configuration. Keeps the current settings if it is invalid.
-    void follow(ClusterSettings cluster) {
+    void applyDynamic(ClusterSettings cluster) {
         ServerSettings wanted = effective.apply(cluster);
         if (wanted != null) {
             use(wanted);
         }
     }
 
-    private @Nullable ServerSettings overDynamic(ClusterSettings cluster) {
+    private @Nullable ServerSettings mergeWithDynamic(ClusterSettings cluster) {
         try {
-            return local.over(cluster.document().section("postgresql"));
+            return local.mergedWith(cluster.document().section("postgresql"));
         } catch (IllegalArgumentException e) {
             LOG.log(
                     System.Logger.Level.ERROR,

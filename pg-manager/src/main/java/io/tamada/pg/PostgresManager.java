@@ -72,8 +72,8 @@ public final class PostgresManager implements PostgresControl {
     private final Job flushes;
     private final Job fileMaintenance;
 
-    /// The result of the last [#look]; null before the first.
-    private volatile Probes.@Nullable Look last;
+    /// The result of the last [#probe]; null before the first.
+    private volatile Probes.@Nullable ProbedState lastProbe;
 
     /// Creates a manager with local settings. They override the `postgresql` section of the dynamic
     /// configuration, as the settings of a configuration file do.
@@ -167,7 +167,7 @@ public final class PostgresManager implements PostgresControl {
     @SuppressWarnings({"exports", "InvalidBlockTag"}) // Error Prone does not know `@hidden`.
     public RecordStorage newRecordStorage() {
         ServerSettings server = settings.get();
-        return new RecordFile(
+        return new ClusterRecordFile(
                 parts.instance.data().root(),
                 server.scope,
                 server.name(),
@@ -220,23 +220,23 @@ public final class PostgresManager implements PostgresControl {
     ///
     /// @param timeout how long to wait for each response
     public Connection connect(String database, Duration timeout) throws SQLException {
-        return Sql.open(parts.logins.local().into(database).withTimeout(timeout));
+        return Sql.open(parts.logins.local().withDatabase(database).withTimeout(timeout));
     }
 
     @Override
     public LocalPostgres look(Deadline by) throws InterruptedException {
         Consumer<LocalPostgres> probed = parts.callbacks.probeBegins();
-        Probes.Look look = parts.probes.look(by);
-        LocalPostgres seen = look.seen();
+        Probes.ProbedState probedState = parts.probes.probe(by);
+        LocalPostgres seen = probedState.seen();
         boolean bootstrapping = parts.creation.isBootstrapping();
         if (!bootstrapping) {
-            probed.accept(look.asked());
+            probed.accept(probedState.reported());
         }
         parts.taskProblems.observe(seen);
         parts.lastUpstream.readOnce();
-        parts.dataProbe.look(seen, parts.probes.history(seen));
-        parts.replication.observe(look.asked(), bootstrapping);
-        last = look;
+        parts.dataProbe.update(seen, parts.probes.history(seen));
+        parts.replication.observe(probedState.reported(), bootstrapping);
+        lastProbe = probedState;
         return seen;
     }
 
@@ -245,32 +245,32 @@ public final class PostgresManager implements PostgresControl {
     /// intervals.
     @Override
     public boolean maintain(LocalPostgres seen) {
-        Probes.Look look = last;
-        if (look == null) {
+        Probes.ProbedState probedState = lastProbe;
+        if (probedState == null) {
             return false;
         }
         boolean fenced = fenceOrphans();
 
         parts.dataProbe.maintain();
         parts.probes.maintain();
-        parts.archive.startChecks(look.asked(), look.seen(), parts.dataProbe.facts().history());
+        parts.archive.startChecks(probedState.reported(), probedState.seen(), parts.dataProbe.facts().history());
         if (!fileMaintenance.isRunning()) {
             fileMaintenance.repeat(this::maintainFiles);
         }
-        if (look.orphans()) {
+        if (probedState.orphans()) {
             return fenced;
         }
 
-        if (look.asked().running() != null) {
+        if (probedState.reported().running() != null) {
             parts.server.finishLateStart();
         }
-        parts.replication.maintain(look.asked());
-        parts.archive.maintain(look.seen(), parts.configuration::releaseWal);
+        parts.replication.maintain(probedState.reported());
+        parts.archive.maintain(probedState.seen(), parts.configuration::restoreWalRetention);
         parts.rejoin.maintain(parts.dataProbe.facts().lineage());
         return false;
     }
 
-    /// Kills the children of a dead postmaster, if the last [#look] has found any.
+    /// Kills the children of a dead postmaster, if the last [#probe] has found any.
     ///
     /// For internal use by the HA engine.
     ///
@@ -278,14 +278,14 @@ public final class PostgresManager implements PostgresControl {
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
     public boolean fenceOrphans() {
-        Probes.Look look = last;
-        return look != null && look.orphans() && parts.fencing.fenceOrphans();
+        Probes.ProbedState probedState = lastProbe;
+        return probedState != null && probedState.orphans() && parts.fencing.fenceOrphans();
     }
 
     /// @return the pause before the next run
     private Duration maintainFiles() throws InterruptedException {
         if (!parts.dataProbe.isDetached()) {
-            ServerLog.bound(ServerLog.file(settings.get(), parts.instance.data()));
+            ServerLog.limitSize(ServerLog.file(settings.get(), parts.instance.data()));
             parts.lineage.save();
             parts.hostFaults.checkPrograms(parts.runner);
             parts.configuration.recheck();
@@ -355,7 +355,7 @@ public final class PostgresManager implements PostgresControl {
         return parts.instance.data().hasData() && !parts.instance.files().areManaged();
     }
 
-    /// Whether the server rejected the superuser's name or password in the last [#look].
+    /// Whether the server rejected the superuser's name or password in the last [#probe].
     ///
     /// For internal use by the HA engine.
     ///
@@ -400,16 +400,16 @@ public final class PostgresManager implements PostgresControl {
         parts.probes.taskBegins(task);
         parts.callbacks.taskBegins();
         try {
-            parts.configuration.join();
+            parts.configuration.adoptRunningServer();
             if (!(task instanceof PostgresTask.Stop)) {
                 // A start as a standby erases the evidence that the server was promoted.
                 parts.origin.flush();
             }
-            Optional<Finding> stranger = parts.sources.stranger(task, parts.creation.cluster());
+            Optional<Finding> foreignSource = parts.sources.checkSameCluster(task, parts.creation.cluster());
             TaskResult result =
-                    stranger.isEmpty()
+                    foreignSource.isEmpty()
                             ? parts.tasks.run(task, progress)
-                            : new TaskResult.Failed(stranger.get().text(), true);
+                            : new TaskResult.Failed(foreignSource.get().text(), true);
             parts.replication.taskEnded(task, result);
             return result;
         } catch (InterruptedException e) {
@@ -425,7 +425,7 @@ public final class PostgresManager implements PostgresControl {
 
     @Override
     public void caughtUp() {
-        parts.store.caughtUp(flushes);
+        parts.store.markCaughtUp(flushes);
     }
 
     @Override

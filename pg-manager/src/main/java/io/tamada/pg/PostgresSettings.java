@@ -98,7 +98,7 @@ public final class PostgresSettings {
 
     /// Whether at least one replica creation method works without a running source server.
     public boolean cloneWithoutLeader() {
-        return server.cloneWithoutLeader();
+        return server.canCloneWithoutLeader();
     }
 
     /// Returns the connection URL published for clients. It contains the address and the database,

@@ -19,27 +19,27 @@ import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.replication.Replication;
 import io.tamada.pg.rewind.Rejoin;
-import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.server.Fences;
+import io.tamada.pg.server.FenceCounter;
 import io.tamada.pg.server.Fencing;
-import io.tamada.pg.server.FileState;
+import io.tamada.pg.server.ConfigFileState;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.PublishedAddress;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ServerRun;
+import io.tamada.pg.server.ServerLifecycle;
 import io.tamada.pg.server.TaskProblems;
 import io.tamada.pg.source.SourceCheck;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.task.ServerControl;
 import io.tamada.pg.timeline.LocalLineage;
 import io.tamada.pg.timeline.OriginFile;
-import io.tamada.pg.timeline.OwnWal;
+import io.tamada.pg.timeline.LocalWalReplay;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -51,12 +51,12 @@ final class Wiring {
     // The components that the manager calls.
     final OrderedSettings ordered = new OrderedSettings();
     final ServerRole role = new ServerRole();
-    final ServerRun run = new ServerRun();
+    final ServerLifecycle run = new ServerLifecycle();
     final DataCreation creation = new DataCreation();
     final TaskProblems taskProblems = new TaskProblems();
     final HostFaults hostFaults = new HostFaults();
     final Actions actions = new Actions(() -> ordered.cluster().paused());
-    final Changes changes = new Changes();
+    final ChangeNotifier changes = new ChangeNotifier();
     final CommandRunner runner = new CommandRunner();
     final RoleCallbacks callbacks = new RoleCallbacks(this::runCallback);
 
@@ -82,25 +82,25 @@ final class Wiring {
     final ServerControl server;
     final Rejoin rejoin;
     final Fencing fencing;
-    final Orders orders;
-    final Tasks tasks;
+    final OrderDispatcher orders;
+    final TaskDispatcher tasks;
 
     // The objects that only the components use.
     private final EffectiveSettings settings;
-    private final KeptSession session = new KeptSession(this::openSession);
+    private final PersistentSession session = new PersistentSession(this::openSession);
 
     Wiring(EffectiveSettings settings, TimeSource time) {
         this.settings = settings;
         background = new Background(time);
         instance = new PgInstance(settings, ordered::cluster, time, runner);
         DataWriters writers = new DataWriters(instance.data().root(), runner);
-        FileState fileState = new FileState();
-        Fences fences = new Fences();
+        ConfigFileState fileState = new ConfigFileState();
+        FenceCounter fences = new FenceCounter();
         logins = new Logins(instance, runner);
         sources = new SourceCheck(settings, logins);
         lastUpstream = new LastUpstream(instance, logins, sources);
         Checkpointer checkpointer = new Checkpointer(instance, session);
-        OwnWal ownWal = new OwnWal(instance);
+        LocalWalReplay ownWal = new LocalWalReplay(instance);
         ClosedStandby closed = new ClosedStandby(instance, session);
         OrphanedProcesses orphans = new OrphanedProcesses(instance, writers, actions);
         store = new DataStore(instance, writers, orphans, actions, creation);
@@ -215,7 +215,7 @@ final class Wiring {
                         run);
         fencing = new Fencing(instance.postmaster(), fences, run, role, callbacks);
         orders =
-                new Orders(
+                new OrderDispatcher(
                         settings,
                         store,
                         instance.postmaster(),
@@ -227,7 +227,7 @@ final class Wiring {
                         server,
                         scripts);
         tasks =
-                new Tasks(
+                new TaskDispatcher(
                         instance.postmaster(),
                         orphans,
                         fences,

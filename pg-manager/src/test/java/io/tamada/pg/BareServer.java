@@ -36,9 +36,9 @@ public record BareServer(TestServer server) {
     public void configureStandby(String restoreCommand, @Nullable TestServer upstream)
             throws IOException {
         StringBuilder text = new StringBuilder();
-        ConfigFiles.line(text, "restore_command", restoreCommand);
-        ConfigFiles.line(text, "recovery_target_timeline", "latest");
-        ConfigFiles.line(text, "primary_conninfo", upstream == null ? "" : conninfo(upstream));
+        ConfigFiles.appendSetting(text, "restore_command", restoreCommand);
+        ConfigFiles.appendSetting(text, "recovery_target_timeline", "latest");
+        ConfigFiles.appendSetting(text, "primary_conninfo", upstream == null ? "" : conninfo(upstream));
         if (hasSignalFiles()) {
             append(text);
             Files.writeString(server.data().resolve("standby.signal"), "");
@@ -62,10 +62,10 @@ public record BareServer(TestServer server) {
     /// Gives a copy its own port and files, and these parameters.
     public void configure(Map<String, String> parameters) throws IOException {
         StringBuilder text = new StringBuilder();
-        ConfigFiles.line(text, "port", Integer.toString(server.port));
-        ConfigFiles.line(text, "hba_file", server.data().resolve("pg_hba.conf").toString());
-        ConfigFiles.line(text, "ident_file", server.data().resolve("pg_ident.conf").toString());
-        parameters.forEach((name, value) -> ConfigFiles.line(text, name, value));
+        ConfigFiles.appendSetting(text, "port", Integer.toString(server.port));
+        ConfigFiles.appendSetting(text, "hba_file", server.data().resolve("pg_hba.conf").toString());
+        ConfigFiles.appendSetting(text, "ident_file", server.data().resolve("pg_ident.conf").toString());
+        parameters.forEach((name, value) -> ConfigFiles.appendSetting(text, name, value));
         append(text);
     }
 

@@ -34,7 +34,7 @@ class OldVersionsTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"9.6", "11"})
-    void aStandbyFollowsThroughRecoveryConf(String version) throws Exception {
+    void a_standby_follows_through_recovery_conf(String version) throws Exception {
         TestServer one = server("one", version);
         TestServer two = server("two", version);
         one.bootstrap(two);
@@ -59,7 +59,7 @@ class OldVersionsTest extends ServerFixture {
     /// The agent of a clone starts before the name of the WAL directory is known.
     @ParameterizedTest
     @ValueSource(strings = {"9.6", "10"})
-    void aPromotedCloneDoesNotArchiveTheLastSegmentOfItsBackup(String version) throws Exception {
+    void a_promoted_clone_does_not_archive_the_last_segment_of_its_backup(String version) throws Exception {
         TestServer one = server("one", version);
         TestServer two = server("two", version);
         one.bootstrap(two);
@@ -81,7 +81,7 @@ class OldVersionsTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"11", "13"})
-    void whereTheArchiveIsCountsAfterARestart(String version) {
+    void a_changed_restore_command_takes_effect_after_a_restart(String version) {
         TestServer one = server("one", version);
         TestServer two = server("two", version);
         one.bootstrap(two);

@@ -48,7 +48,7 @@ class ParsingTest {
     }
 
     @Test
-    void controlData() {
+    void pg_controldata_output_is_parsed() {
         Map<String, String> values =
                 ControlFile.parse(
                         """
@@ -74,7 +74,7 @@ class ParsingTest {
     }
 
     @Test
-    void walRecords() {
+    void wal_records_are_parsed() {
         WalRecords.WalRecord record =
                 Objects.requireNonNull(
                         WalRecords.parse(
@@ -87,7 +87,7 @@ class ParsingTest {
     }
 
     @Test
-    void postmasterFile() {
+    void postmaster_pid_is_parsed() {
         PostmasterFile file =
                 Objects.requireNonNull(
                         PostmasterFile.parse(
@@ -109,7 +109,7 @@ class ParsingTest {
     }
 
     @Test
-    void timelineHistory() {
+    void timeline_history_files_are_parsed() {
         var history =
                 DataDirectory.parseHistory(
                         "1\t0/3000148\tno recovery target specified\n\n2\t0/5000000\tx\n");
@@ -139,7 +139,7 @@ class ParsingTest {
     }
 
     @Test
-    void urls() {
+    void connection_urls_are_parsed() {
         assertThat(ServerAddress.ofUrl("postgres://[fe80::1]:5433/postgres"))
                 .isEqualTo(new ServerAddress("fe80::1", "5433"));
         assertThat(ServerAddress.ofUrl("postgres://u@a:1,b:2/db?x=y"))
@@ -150,7 +150,7 @@ class ParsingTest {
     }
 
     @Test
-    void shellWords() {
+    void commands_are_split_into_words_as_by_a_shell() {
         assertThat(ShellWords.split("  a 'b c' \"d \\\" $e\" f\\ g '' "))
                 .containsExactly("a", "b c", "d \" $e", "f g", "");
         assertThatThrownBy(() -> ShellWords.split("a 'b"))
@@ -167,19 +167,19 @@ class ParsingTest {
         "Replica, enum, replica, , true",
         "a, string, A, , false"
     })
-    void runningValues(String wanted, String type, String setting, String unit, boolean same) {
+    void running_values(String wanted, String type, String setting, String unit, boolean same) {
         assertThat(new RunningValue(setting, unit, type).matches(wanted)).isEqualTo(same);
     }
 
     @Test
-    void readableValues() {
+    void parameter_values_are_shown_in_readable_units() {
         assertThat(new RunningValue("16384", "8kB", "integer").readable()).isEqualTo("128MB");
         assertThat(new RunningValue("-1", "kB", "integer").readable()).isEqualTo("-1");
         assertThat(new RunningValue("90000", "ms", "integer").readable()).isEqualTo("90s");
     }
 
     @Test
-    void aLocalSectionReplacesTheDynamicOneAsAWhole() {
+    void a_local_section_replaces_the_dynamic_one_as_a_whole() {
         ConfigDocument merged =
                 ServerSettings.merge(
                         ConfigDocument.of(
@@ -189,7 +189,7 @@ class ParsingTest {
     }
 
     @Test
-    void bareIpv6AddressesKeepTheirPort() {
+    void bare_ipv6_addresses_keep_their_port() {
         ServerSettings settings =
                 of(Map.of("data_dir", "/d", "listen", "::1:5433", "connect_address", "::1:5434"));
 
@@ -198,20 +198,20 @@ class ParsingTest {
     }
 
     @Test
-    void anEmptyParametersSectionOverridesNothing() {
+    void an_empty_parameters_section_overrides_nothing() {
         Map<String, @Nullable Object> empty = new HashMap<>(Map.of("data_dir", "/d"));
         empty.put("parameters", null);
         Map<String, ?> filled =
                 Map.of("data_dir", "/d", "parameters", Map.of("max_connections", 200));
 
-        assertThat(of(empty).over(ConfigDocument.of(filled)).parameters.base())
+        assertThat(of(empty).mergedWith(ConfigDocument.of(filled)).parameters.base())
                 .containsEntry("max_connections", "200");
-        assertThat(of(filled).over(ConfigDocument.of(empty)).parameters.base())
+        assertThat(of(filled).mergedWith(ConfigDocument.of(empty)).parameters.base())
                 .containsEntry("max_connections", "200");
     }
 
     @Test
-    void settingsAreMergedByTheirRules() {
+    void settings_are_merged_by_their_rules() {
         ConfigDocument merged =
                 ServerSettings.merge(
                         ConfigDocument.of(
@@ -235,7 +235,7 @@ class ParsingTest {
     }
 
     @Test
-    void wrongSettingsAreNamedWithValueAndExpectation() {
+    void wrong_settings_are_named_with_value_and_expectation() {
         assertThatThrownBy(() -> of(Map.of("listen", "x")))
                 .hasMessage("postgresql.data_dir: 'null' is not the path of a data directory");
         assertThatThrownBy(() -> of(Map.of("data_dir", "/d", "pg_ctl_timeout", "soon")))
@@ -250,7 +250,7 @@ class ParsingTest {
     }
 
     @Test
-    void anOptionMayBeGivenSeveralTimes() {
+    void an_option_may_be_given_several_times() {
         List<?> mappings =
                 List.of(
                         Map.of("tablespace-mapping", "/a=/b"),
@@ -263,7 +263,7 @@ class ParsingTest {
     }
 
     @Test
-    void secretsPrintNothing() {
+    void secrets_are_not_printed() {
         ServerSettings settings =
                 of(
                         Map.of(

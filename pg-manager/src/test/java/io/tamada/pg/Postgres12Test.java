@@ -20,7 +20,7 @@ class Postgres12Test extends RealPostgresTest {
 
     /// The last version that doesn't look at the order to promote while its replay is paused.
     @Test
-    void aStandbyWhoseReplayIsPausedIsPromoted() {
+    void a_standby_whose_replay_is_paused_is_promoted() {
         TestServer one = server("one");
         TestServer two = server("two");
         one.bootstrap(two);

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RealPostgresTest extends ServerFixture {
 
     @Test
-    void aNewClusterHasItsRolesAndIsWritable() {
+    void a_new_cluster_has_its_roles_and_is_writable() {
         TestServer one = server("one");
         assertThat(one.look()).isEqualTo(new LocalPostgres.NoData(null));
 
@@ -67,7 +67,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void secretsAreNeitherInArgumentsNorInTheServersLog() throws IOException {
+    void secrets_are_neither_in_arguments_nor_in_the_servers_log() throws IOException {
         TestServer one = server("one");
         one.section.put("server_log", folder.resolve("server.log").toString());
         one.restartAgent();
@@ -82,7 +82,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void aCloneStreamsFollowsAndLetsGo() throws IOException {
+    void a_clone_streams_from_its_upstream_until_that_is_removed() throws IOException {
         TestServer one = server("one");
         TestServer two = server("two");
         one.bootstrap(two);
@@ -119,7 +119,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void aPromotedStandbyIsFollowedByTheOldPrimaryAfterACleanStop() throws Exception {
+    void a_promoted_standby_is_followed_by_the_old_primary_after_a_clean_stop() throws Exception {
         TestServer one = server("one");
         TestServer two = server("two");
         one.bootstrap(two);
@@ -148,7 +148,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void aPromotionSinceTheLastProbeIsNoReasonForARewind() throws Exception {
+    void a_promotion_since_the_last_probe_is_no_reason_for_a_rewind() throws Exception {
         TestServer one = server("one");
         TestServer two = server("two");
         one.bootstrap(two);
@@ -165,7 +165,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void twoPromotionsAtOnePositionAreToldApart() throws Exception {
+    void two_promotions_at_one_position_are_distinguished() throws Exception {
         TestServer one = server("one");
         TestServer two = server("two");
         TestServer three = server("three");
@@ -190,7 +190,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void aDivergedPrimaryIsRewoundAndWhatIsLostIsToldAndKept() throws Exception {
+    void a_diverged_primary_is_rewound_and_its_lost_wal_is_reported_and_saved() throws Exception {
         Path kept = folder.resolve("kept");
         TestServer one = server("one", Map.of("keep_diverged_wal", kept.toString()));
         TestServer two = server("two");
@@ -244,7 +244,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void aKilledPostmasterIsToldAtOnceAndFoundCrashed() throws Exception {
+    void a_killed_postmaster_is_reported_at_once_as_crashed() throws Exception {
         TestServer one = server("one");
         one.bootstrap();
         one.look();
@@ -265,7 +265,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void theShutdownCheckpointIsToldBeforeThePostmasterEnds() {
+    void the_shutdown_checkpoint_is_reported_before_the_postmaster_exits() {
         TestServer one = server("one");
         TestServer two = server("two");
         one.bootstrap(two);
@@ -297,7 +297,7 @@ class RealPostgresTest extends ServerFixture {
     /// With archiving, a WAL switch precedes the shutdown checkpoint.
     @ParameterizedTest
     @ValueSource(strings = {"off", "on"})
-    void anAnnouncedShutdownIsReadWithoutTheTools(String archiving) throws Exception {
+    void an_expected_shutdown_is_read_without_running_postgresql_programs(String archiving) throws Exception {
         TestServer one =
                 server(
                         "one",
@@ -331,7 +331,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void anAnnouncedShutdownIsReadAlthoughTheToolHasNeverWorked() throws Exception {
+    void an_announced_shutdown_is_read_although_the_tool_has_never_worked() throws Exception {
         TestServer one = server("one");
         one.bootstrap();
         ControlFile withTool = one.site().control;
@@ -348,7 +348,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void anotherManagerAdoptsWhatRuns() {
+    void a_new_manager_adopts_the_running_server() {
         TestServer one = server("one");
         TestServer two = server("two");
         one.bootstrap(two);
@@ -366,7 +366,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void commitsThatWaitAreReleasedWhenTheNamesChange() throws Exception {
+    void commits_that_wait_are_released_when_the_names_change() throws Exception {
         TestServer one = server("one");
         TestServer two = server("two");
         // Without a report of its own accord it has to be made to report.
@@ -404,7 +404,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void synchronousNamesAreInForceWhenTheOrderIsDoneAndSurviveTheAgent() {
+    void synchronous_names_are_in_force_when_the_order_is_done_and_survive_the_agent() {
         TestServer one = server("one");
         one.bootstrap();
         one.configure(Map.of("synchronous_mode", true));
@@ -423,7 +423,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void slotsFollowThePlan() {
+    void slots_follow_the_plan() {
         TestServer one = server("one");
         one.bootstrap();
         one.sql("SELECT pg_create_physical_replication_slot('old')");
@@ -468,7 +468,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void fewerConnectionsCountOnTheStandbyAfterThePrimaryAndItStartsAtEveryMoment() {
+    void a_standby_lowers_max_connections_after_the_primary_and_can_always_start() {
         TestServer one = server("one");
         TestServer two = server("two");
         one.bootstrap(two);
@@ -515,7 +515,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void whatMeansTheSameInOtherWordsWaitsForNoRestart() {
+    void an_equivalent_parameter_value_causes_no_pending_restart() {
         TestServer one = server("one");
         one.bootstrap();
         one.section.put(
@@ -532,7 +532,7 @@ class RealPostgresTest extends ServerFixture {
     }
 
     @Test
-    void aMissingLibraryIsToldFromThoseThatTheServerFinds() {
+    void a_missing_library_is_distinguished_from_installed_ones() {
         TestServer one = server("one");
         one.bootstrap();
         String libraries = "plpgsql, \"$libdir/plpgsql\", $libdir/plpgsql.so, gone";

@@ -18,7 +18,7 @@ import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.SourceCheck;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.Sql;
 
 /// Components for a test's server that are separate from those of its manager, and have their own
@@ -37,7 +37,7 @@ public final class ServerParts {
     public final Programs programs;
     public final Logins logins;
     public final SourceCheck sources;
-    public final KeptSession sql;
+    public final PersistentSession sql;
     public final DataStore store;
 
     ServerParts(ServerSettings settings) {
@@ -51,7 +51,7 @@ public final class ServerParts {
         programs = instance.programs();
         logins = new Logins(instance, runner);
         sources = new SourceCheck(() -> settings, logins);
-        sql = new KeptSession(kind -> Sql.open(logins.local().replicating(kind)));
+        sql = new PersistentSession(kind -> Sql.open(logins.local().replicating(kind)));
         DataWriters writers = new DataWriters(settings.dataDir, runner);
         store =
                 new DataStore(

@@ -15,7 +15,7 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.io.host.UrlHost;
 import io.tamada.operations.protocol.MemberIdentity;
 import io.tamada.operations.protocol.MemberLogin;
-import io.tamada.operations.protocol.MemberLogin.Unidentified;
+import io.tamada.operations.protocol.MemberLogin.UnidentifiedServerException;
 import io.tamada.operations.protocol.RecordDocument;
 import io.tamada.rest.endpoint.ReadEndpoints;
 import io.tamada.rest.format.PeerDocuments;
@@ -64,7 +64,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     private static final Duration WAKE_TIMEOUT = Duration.ofSeconds(2);
 
     /// The paths whose responses affect a decision, but do not identify the member that sent them.
-    private static final Set<String> ANONYMOUS = Set.of("/failsafe", "/liveness");
+    private static final Set<String> UNIDENTIFIED_PATHS = Set.of("/failsafe", "/liveness");
 
     private final TimeSource time;
     private final AtomicLong nextWarmingNanos;
@@ -133,13 +133,13 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     public Map<MemberName, Consent> failsafe(FailsafePing ping, Collection<Peer> peers, Deadline by)
             throws InterruptedException {
         Peer self = new Peer(ping.name(), ping.apiUrl());
-        return consents("POST", PeerDocuments.ping(ping), peers, by, peer -> listing(self, peer));
+        return consents("POST", PeerDocuments.ping(ping), peers, by, peer -> failsafeListProbe(self, peer));
     }
 
     /// Returns a request that identifies a Patroni member by its failsafe list, which must have both members at their addresses. Patroni serves that list from memory. For its status it queries PostgreSQL, and a hung server must not keep the primary from getting consent.
-    private static List<MemberLogin.Question> listing(Peer self, Peer peer) {
+    private static List<MemberLogin.IdentityProbe> failsafeListProbe(Peer self, Peer peer) {
         return List.of(
-                new MemberLogin.Question(
+                new MemberLogin.IdentityProbe(
                         "/failsafe", body -> PeerDocuments.lists(body, List.of(self, peer))));
     }
 
@@ -156,14 +156,14 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             String body,
             Collection<Peer> peers,
             Deadline by,
-            Function<Peer, List<MemberLogin.Question>> questions)
+            Function<Peer, List<MemberLogin.IdentityProbe>> probes)
             throws InterruptedException {
         return all(
                 cluster,
                 peers,
                 by,
                 Retry.ONCE,
-                questions,
+                probes,
                 peer ->
                         builder(peer.apiUrl(), "/failsafe")
                                 .header("Content-Type", "application/json")
@@ -248,8 +248,8 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                         response.headers()
                                 .firstValue("Date")
                                 .map(HttpPeerClient::clock)
-                                .orElse(new PeerClock.Silent("the response has no Date header")),
-                PeerClock.Silent::new);
+                                .orElse(new PeerClock.ClockUnknown("the response has no Date header")),
+                PeerClock.ClockUnknown::new);
     }
 
     private static PeerClock clock(String date) {
@@ -257,7 +257,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             return new PeerClock.Shows(
                     ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant());
         } catch (DateTimeParseException e) {
-            return new PeerClock.Silent("the response has an invalid Date header");
+            return new PeerClock.ClockUnknown("the response has an invalid Date header");
         }
     }
 
@@ -270,7 +270,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
     @Override
     public MemberRelay toOtherGroup() {
         return (to, method, path, body, by) ->
-                forward(cluster.withAnyData(), to, method, path, body, by);
+                forward(cluster.withoutSystemId(), to, method, path, body, by);
     }
 
     private Reply forward(
@@ -303,8 +303,8 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                                                 .firstValue("Content-Type")
                                                 .orElse("text/plain"),
                                         response.body()),
-                        Reply.Silent::new)
-                .getOrDefault(to.name(), new Reply.Silent("not sent"));
+                        Reply.NoMemberResponse::new)
+                .getOrDefault(to.name(), new Reply.NoMemberResponse("not sent"));
     }
 
     /// @param path replaces the path of the URL; null to keep it
@@ -341,7 +341,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             Collection<Peer> peers,
             Deadline by,
             Retry retry,
-            Function<Peer, List<MemberLogin.Question>> questions,
+            Function<Peer, List<MemberLogin.IdentityProbe>> probes,
             Function<Peer, HttpRequest.Builder> request,
             Function<HttpResponse<String>, T> read,
             Function<String, T> failure)
@@ -353,7 +353,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             for (Peer peer : peers) {
                 try {
                     // A slow DNS lookup for one peer must not delay the others.
-                    CompletableFuture<URI> found = UrlHost.askable(URI.create(peer.apiUrl()));
+                    CompletableFuture<URI> found = UrlHost.forHttpClient(URI.create(peer.apiUrl()));
                     exchanges.add(found);
                     sent.put(
                             peer.name(),
@@ -362,7 +362,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
                                             group,
                                             peer.name(),
                                             request.apply(new Peer(peer.name(), url.toString())),
-                                            questions.apply(peer),
+                                            probes.apply(peer),
                                             by,
                                             retry,
                                             exchanges)));
@@ -380,32 +380,32 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         }
     }
 
-    /// Sends a request to one member. Fails with [Unidentified] if another server responds at the member's address.
+    /// Sends a request to one member. Fails with [UnidentifiedServerException] if another server responds at the member's address.
     private CompletableFuture<HttpResponse<String>> sendTo(
             MemberIdentity group,
             MemberName member,
             HttpRequest.Builder request,
-            List<MemberLogin.Question> questions,
+            List<MemberLogin.IdentityProbe> probes,
             Deadline by,
             Retry retry,
             Queue<CompletableFuture<?>> exchanges) {
-        MemberLogin.Line line =
+        MemberLogin.RequestSender sender =
                 each -> send(HttpRequest.newBuilder(each, (_, _) -> true), by, retry, exchanges);
         MemberIdentity wanted = group.named(member);
         if (group.equals(MemberIdentity.UNKNOWN)) {
-            return login.send(request.build(), wanted, line, questions);
+            return login.send(request.build(), wanted, sender, probes);
         }
         return login.send(
                         request.header(MemberIdentity.HEADER, wanted.header()).build(),
                         wanted,
-                        line,
-                        questions)
+                        sender,
+                        probes)
                 .thenCompose(response ->
                         responder(response, by, exchanges)
                                 .thenApply(found -> {
                                     if (response.statusCode() == MemberIdentity.MISDIRECTED
                                             || found.contradicts(wanted)) {
-                                        throw new Unidentified(wanted.misdirected());
+                                        throw new UnidentifiedServerException(wanted.misdirectedMessage());
                                     }
                                     return response;
                                 }));
@@ -417,7 +417,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
         MemberIdentity stated = MemberIdentity.ofStatus(response.body());
         if (!stated.equals(MemberIdentity.UNKNOWN)
                 || response.headers().firstValue(MemberIdentity.HEADER).isPresent()
-                || !ANONYMOUS.contains(response.uri().getPath())) {
+                || !UNIDENTIFIED_PATHS.contains(response.uri().getPath())) {
             return CompletableFuture.completedFuture(stated);
         }
         // Wait for only half the remaining time. Patroni queries PostgreSQL for its status, and a hung server must not keep the primary from getting consent.
@@ -472,7 +472,7 @@ public final class HttpPeerClient implements PeerClient, MemberRelay {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             return failure.apply(
                     switch (cause) {
-                        case Unidentified _ -> Errors.text(cause);
+                        case UnidentifiedServerException _ -> Errors.text(cause);
                         case ConnectException _
                                 when cause.getCause() instanceof UnresolvedAddressException ->
                                 "unknown host";

@@ -30,6 +30,6 @@ public interface MemberRelay {
         record Answered(int status, String contentType, String text) implements Reply {}
 
         /// The member did not respond. It may or may not have executed the request.
-        record Silent(String problem) implements Reply {}
+        record NoMemberResponse(String problem) implements Reply {}
     }
 }

@@ -9,5 +9,5 @@ public sealed interface PeerClock {
     record Shows(Instant at) implements PeerClock {}
 
     /// The member did not respond in time, or its response had no date.
-    record Silent(String problem) implements PeerClock {}
+    record ClockUnknown(String problem) implements PeerClock {}
 }

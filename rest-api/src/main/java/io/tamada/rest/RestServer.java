@@ -10,12 +10,12 @@ import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.operations.protocol.MemberIdentity;
 import io.tamada.rest.auth.AuthRateLimiter;
 import io.tamada.rest.auth.Authorization;
-import io.tamada.rest.auth.HostNames;
-import io.tamada.rest.auth.Insiders;
-import io.tamada.rest.endpoint.Admission;
+import io.tamada.rest.auth.HostAddressCache;
+import io.tamada.rest.auth.MemberHosts;
+import io.tamada.rest.endpoint.RequestLimiter;
 import io.tamada.rest.endpoint.HealthCheck;
 import io.tamada.rest.endpoint.Routes;
-import io.tamada.rest.endpoint.Senders;
+import io.tamada.rest.endpoint.SenderCheck;
 import io.tamada.rest.http.CipherSuites;
 import io.tamada.rest.http.HttpTransport;
 import io.tamada.rest.http.Request;
@@ -51,10 +51,10 @@ public final class RestServer implements AutoCloseable {
 
     private final HaNode node;
     private final Routes routes;
-    private final Admission admission;
+    private final RequestLimiter requestLimiter;
     private final ExecutorService lookUps;
-    private final HostNames names;
-    private final Senders senders;
+    private final HostAddressCache names;
+    private final SenderCheck senderCheck;
     private final AuthRateLimiter rateLimiter;
     private volatile HttpTransport transport;
     private RestSettings settings;
@@ -68,15 +68,15 @@ public final class RestServer implements AutoCloseable {
         this.node = node;
         this.settings = settings;
         this.lookUps = PlatformThreads.pool("rest-names");
-        this.names = new HostNames(node.time(), lookUps);
-        this.senders = new Senders(node, program, new Insiders(node, names, lookUps));
+        this.names = new HostAddressCache(node.time(), lookUps);
+        this.senderCheck = new SenderCheck(node, program, new MemberHosts(node, names, lookUps));
         this.rateLimiter = new AuthRateLimiter(node.time());
         this.routes = new Routes(node, program);
-        this.admission = new Admission(settings.limits().bodyBytesMax());
+        this.requestLimiter = new RequestLimiter(settings.limits().bodyBytesMax());
         this.authorization = authorization(settings, transition);
         this.tlsOptional = transition.tlsOptional();
         this.tls = settings.tls() == null ? null : new ServerTls(settings.tls(), node.time());
-        routes.reads().servedWith(tls);
+        routes.reads().setTls(tls);
         this.transport = listen(settings, tls, authorization);
     }
 
@@ -97,23 +97,23 @@ public final class RestServer implements AutoCloseable {
         return new RestServer(settings, transition, node, program);
     }
 
-    private Authorization authorization(RestSettings with, RestTransition transition) {
+    private Authorization authorization(RestSettings restSettings, RestTransition transition) {
         Authorization result =
                 new Authorization(
-                        with,
-                        transition.accepted(with),
+                        restSettings,
+                        transition.accepted(restSettings),
                         transition.publicConfig(),
                         names,
-                        senders.insiders(),
+                        senderCheck.memberHosts(),
                         rateLimiter);
         result.problems().forEach(problem -> LOG.log(Level.WARNING, problem));
         return result;
     }
 
-    /// @param by the access rules for this listener
-    private HttpTransport listen(RestSettings with, @Nullable ServerTls through, Authorization by)
+    /// @param accessRules the access rules for this listener
+    private HttpTransport listen(RestSettings restSettings, @Nullable ServerTls serverTls, Authorization accessRules)
             throws IOException {
-        RestSettings.Tls secure = with.tls();
+        RestSettings.Tls secure = restSettings.tls();
         if (secure != null && CipherSuites.excludeTls12(secure.ciphers())) {
             LOG.log(
                     Level.WARNING,
@@ -121,18 +121,18 @@ public final class RestServer implements AutoCloseable {
         }
         try {
             return new HttpTransport(
-                    with,
-                    through == null ? null : through.context(),
+                    restSettings,
+                    serverTls == null ? null : serverTls.context(),
                     () -> tlsOptional,
                     node.time(),
-                    request -> answer(request, by));
+                    request -> handle(request, accessRules));
         } catch (SocketException e) {
             throw new IOException(
-                    "restapi.listen: cannot listen on " + with.listen() + ": " + Errors.text(e), e);
+                    "restapi.listen: cannot listen on " + restSettings.listen() + ": " + Errors.text(e), e);
         } catch (UnresolvedAddressException e) {
             throw new IOException(
                     "restapi.listen: cannot listen on "
-                            + with.listen()
+                            + restSettings.listen()
                             + ": the name does not resolve",
                     e);
         }
@@ -169,13 +169,13 @@ public final class RestServer implements AutoCloseable {
             former.close();
             transport = replaceListener(next, nextTls, nextAuthorization);
         } else {
-            former.use(next, request -> answer(request, nextAuthorization));
+            former.reconfigure(next, request -> handle(request, nextAuthorization));
         }
-        admission.use(next.limits().bodyBytesMax());
+        requestLimiter.setBodyLimit(next.limits().bodyBytesMax());
         authorization = nextAuthorization;
         tlsOptional = transition.tlsOptional();
         tls = nextTls;
-        routes.reads().servedWith(nextTls);
+        routes.reads().setTls(nextTls);
         settings = next;
     }
 
@@ -198,15 +198,15 @@ public final class RestServer implements AutoCloseable {
     }
 
     /// Handles a request as the listener would.
-    synchronized Response answer(Request request) {
-        return answer(request, authorization);
+    synchronized Response handle(Request request) {
+        return handle(request, authorization);
     }
 
     /// Handles a request. A request for another member is refused before authentication, so that its password is not counted as a failed login.
-    private Response answer(Request request, Authorization by) {
+    private Response handle(Request request, Authorization accessRules) {
         String recipient = request.recipient();
         if (recipient == null) {
-            return routed(request, by);
+            return dispatch(request, accessRules);
         }
         HaStatus status = node.status();
         MemberIdentity me =
@@ -214,22 +214,22 @@ public final class RestServer implements AutoCloseable {
                         .named(status.member().name());
         Response response =
                 me.contradicts(MemberIdentity.ofHeader(recipient))
-                        ? probed(
+                        ? withoutBodyForProbe(
                                 request,
                                 Response.text(
                                         MemberIdentity.MISDIRECTED,
                                         "The request is for another member or cluster"))
-                        : routed(request, by);
+                        : dispatch(request, accessRules);
         return response.with(MemberIdentity.HEADER, MemberIdentity.CHECKED);
     }
 
-    private Response routed(Request request, Authorization by) {
+    private Response dispatch(Request request, Authorization accessRules) {
         try {
             return switch (routes.match(request.method(), request.path())) {
                 case Routes.Match.Health(HealthCheck check) ->
-                        probed(request, health(check, request, by));
+                        withoutBodyForProbe(request, health(check, request, accessRules));
                 case Routes.Match.Found(Routes.Route route) ->
-                        probed(request, guarded(route, request, by).coded());
+                        withoutBodyForProbe(request, authorizeAndHandle(route, request, accessRules).withImpliedErrorCode());
                 case Routes.Match.WrongMethod(String allowed) ->
                         Response.text(405, "Method not allowed; use " + allowed)
                                 .with("Allow", allowed);
@@ -243,32 +243,32 @@ public final class RestServer implements AutoCloseable {
     }
 
     /// Handles a health check. The status code is public, but the body is omitted if reads require authentication and the client has none.
-    private Response health(HealthCheck check, Request request, Authorization by)
+    private Response health(HealthCheck check, Request request, Authorization accessRules)
             throws InterruptedException {
         Response response = routes.health(check, request);
-        return by.refusal(Authorization.Guard.READS_DETAILS, request, node.status().view()) == null
+        return accessRules.refusal(Authorization.AccessLevel.READS_DETAILS, request, node.status().view()) == null
                 ? response
                 : response.withoutBody();
     }
 
-    private Response guarded(Routes.Route route, Request request, Authorization by)
+    private Response authorizeAndHandle(Routes.Route route, Request request, Authorization accessRules)
             throws InterruptedException {
         ClusterView view = node.status().view();
-        Response refusal = by.refusal(route.guardOf(request), request, view);
+        Response refusal = accessRules.refusal(route.accessLevelFor(request), request, view);
         if (refusal != null) {
             return refusal;
         }
-        if (by.dependsOnSender(route.guard())) {
-            return admission.answer(senders.checking(route), request);
+        if (accessRules.dependsOnSender(route.accessLevel())) {
+            return requestLimiter.handle(senderCheck.checking(route), request);
         }
-        boolean seesMore =
+        boolean isOperator =
                 !route.forOperators().equals(route.endpoint())
-                        && by.refusal(Authorization.Guard.CHANGES_STATE, request, view) == null;
-        return admission.answer(
-                seesMore ? new Routes.Route(route.guard(), route.forOperators()) : route, request);
+                        && accessRules.refusal(Authorization.AccessLevel.CHANGES_STATE, request, view) == null;
+        return requestLimiter.handle(
+                isOperator ? new Routes.Route(route.accessLevel(), route.forOperators()) : route, request);
     }
 
-    private static Response probed(Request request, Response response) {
+    private static Response withoutBodyForProbe(Request request, Response response) {
         return Request.isProbe(request.method()) ? response.withoutBody() : response;
     }
 

@@ -231,7 +231,7 @@ public record RestSettings(
         }
         List<String> suites = CipherSuites.selected(raw.toString());
         if (suites.isEmpty()) {
-            throw wrong("ciphers", raw, "an OpenSSL cipher list, for example HIGH:!aNULL");
+            throw invalidSetting("ciphers", raw, "an OpenSSL cipher list, for example HIGH:!aNULL");
         }
         return suites;
     }
@@ -242,7 +242,7 @@ public record RestSettings(
             case "none" -> VerifyClient.NONE;
             case "optional" -> VerifyClient.OPTIONAL;
             case "required" -> VerifyClient.REQUIRED;
-            default -> throw wrong("verify_client", text, "none, optional or required");
+            default -> throw invalidSetting("verify_client", text, "none, optional or required");
         };
     }
 
@@ -252,7 +252,7 @@ public record RestSettings(
             case "original" -> ServerTokens.ORIGINAL;
             case "minimal" -> ServerTokens.MINIMAL;
             case "productonly" -> ServerTokens.PRODUCT_ONLY;
-            default -> throw wrong("server_tokens", text, "Original, Minimal or ProductOnly");
+            default -> throw invalidSetting("server_tokens", text, "Original, Minimal or ProductOnly");
         };
     }
 
@@ -264,7 +264,7 @@ public record RestSettings(
                         : List.of("http_extra_headers")) {
             Object raw = section.at(key);
             if (raw != null && !(raw instanceof Map<?, ?>)) {
-                throw wrong(key, raw, "a mapping of header names to values");
+                throw invalidSetting(key, raw, "a mapping of header names to values");
             }
             section.section(key)
                     .root()
@@ -272,7 +272,7 @@ public record RestSettings(
                         String text = String.valueOf(value);
                         if (!name.matches("[!#$%&'*+.^_`|~0-9A-Za-z-]+")
                                 || !text.matches("[\\t\\x20-\\x7e]*")) {
-                            throw wrong(
+                            throw invalidSetting(
                                     key + "." + name,
                                     text,
                                     "a single-line header of printable ASCII characters");
@@ -289,7 +289,7 @@ public record RestSettings(
         Set<String> result = new HashSet<>();
         for (String text : texts(section, key, allowed)) {
             if (!text.matches("(?i)https?://[^/?#@\\s]+")) {
-                throw wrong(key, text, allowed);
+                throw invalidSetting(key, text, allowed);
             }
             result.add(text.toLowerCase(Locale.ROOT));
         }
@@ -304,7 +304,7 @@ public record RestSettings(
             case List<?> list -> list.forEach(item -> result.add(String.valueOf(item).strip()));
             case String text when !text.isBlank() ->
                     result.addAll(List.of(text.strip().split("\\s*,\\s*")));
-            default -> throw wrong(key, raw, allowed);
+            default -> throw invalidSetting(key, raw, allowed);
         }
         return result;
     }
@@ -323,7 +323,7 @@ public record RestSettings(
         Object raw = section.at(key.leaf());
         return raw == null
                 ? key.defaultValue()
-                : Values.bool(raw).orElseThrow(() -> wrong(key.leaf(), raw, "true or false"));
+                : Values.bool(raw).orElseThrow(() -> invalidSetting(key.leaf(), raw, "true or false"));
     }
 
     private static long number(ConfigDocument section, Key.Amount key) {
@@ -333,12 +333,12 @@ public record RestSettings(
         }
         long value = Values.integer(raw).orElse(key.min() - 1);
         if (!key.allows(value)) {
-            throw wrong(key.leaf(), raw, "a number from " + key.min() + " to " + key.max());
+            throw invalidSetting(key.leaf(), raw, "a number from " + key.min() + " to " + key.max());
         }
         return value;
     }
 
-    private static IllegalArgumentException wrong(String key, Object value, String allowed) {
+    private static IllegalArgumentException invalidSetting(String key, Object value, String allowed) {
         return new IllegalArgumentException(
                 "restapi." + key + ": '" + value + "' is not " + allowed);
     }

@@ -53,7 +53,7 @@ class AppliedConfigTest {
     }
 
     @Test
-    void aPendingRestartIsCheckedOnceTheConfigurationIsApplied() throws IOException {
+    void a_pending_restart_is_checked_once_the_configuration_is_applied() throws IOException {
         secondsLeft.set(3);
         node.engine =
                 _ ->
@@ -67,7 +67,7 @@ class AppliedConfigTest {
     }
 
     @Test
-    void theWaitEndsAndDoesNotHoldBackAnUnconditionalRestart() throws IOException {
+    void the_wait_ends_and_does_not_hold_back_an_unconditional_restart() throws IOException {
         secondsLeft.set(1000);
 
         Answer unknown = restart(IF_PENDING);
@@ -79,7 +79,7 @@ class AppliedConfigTest {
     }
 
     @Test
-    void theMemberSaysWhichRevisionItHasApplied() throws IOException {
+    void the_member_says_which_revision_it_has_applied() throws IOException {
         ClusterView view =
                 ClusterView.builder()
                         .config(new Versioned<>(ConfigDocument.EMPTY, Revision.of(7)))

@@ -34,7 +34,7 @@ class BusyApplicationTest {
     }
 
     @Test
-    void healthChecksAndPeersAreAnswered() throws Exception {
+    void health_checks_and_peers_are_answered() throws Exception {
         Peer peer =
                 new Peer(
                         MemberName.of("pg0"),
@@ -50,7 +50,7 @@ class BusyApplicationTest {
     }
 
     @Test
-    void anIdleConnectionHasNoThread() throws IOException {
+    void an_idle_connection_has_no_thread() throws IOException {
         List<Socket> idle = new ArrayList<>();
         try {
             for (int i = 0; i < 100; i++) {

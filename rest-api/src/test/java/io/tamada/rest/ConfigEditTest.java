@@ -47,7 +47,7 @@ class ConfigEditTest {
     }
 
     @Test
-    void aKeyThatAppearsTwiceIsAnError() throws IOException {
+    void a_key_that_appears_twice_is_an_error() throws IOException {
         Answer answer = send(REVIEW, "{\"postgresql\": {\"a\": 1, \"a\": 2}}", Map.of());
 
         assertThat(answer.status()).isEqualTo(400);
@@ -55,7 +55,7 @@ class ConfigEditTest {
     }
 
     @Test
-    void aParameterAtTheWrongLevelIsRefusedButPatchStoresIt() throws IOException {
+    void a_parameter_at_the_wrong_level_is_refused_but_patch_stores_it() throws IOException {
         String edit = "{\"work_mem\": \"8MB\"}";
 
         assertThat(send(REVIEW, edit, Map.of()).body())
@@ -65,7 +65,7 @@ class ConfigEditTest {
     }
 
     @Test
-    void anEditIsStoredOnlyIfItsBasisHasWhatNeedsConfirmation() throws IOException {
+    void an_edit_is_stored_only_if_its_basis_has_what_needs_confirmation() throws IOException {
         String edit = "{\"ttl\": 30}";
         String review = send(REVIEW, edit, Map.of()).body();
         assertThat(review).contains("commits can then be lost", "\"needs_confirmation\": true");

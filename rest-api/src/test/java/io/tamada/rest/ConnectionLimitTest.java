@@ -34,7 +34,7 @@ class ConnectionLimitTest {
     /// In a process of its own: the limit is a system property.
     @Test
     @Tag("slow")
-    void connectionsThatAreOverAreForgotten() throws Exception {
+    void closed_connections_do_not_count_towards_the_limit() throws Exception {
         Process process =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -123,7 +123,7 @@ class ConnectionLimitTest {
                 "all are cut off",
                 Duration.ofSeconds(60),
                 () -> {
-                    node.tell(event);
+                    node.publishEvent(event);
                     return node.streams() == 0;
                 });
         for (Socket reader : readers) {

@@ -72,10 +72,10 @@ class EventsTest {
     }
 
     @Test
-    void what_happens_is_told_in_order() throws Exception {
+    void events_are_sent_in_order() throws Exception {
         try (Reader reader = new Reader()) {
-            node.tell(new HaEvent.RoleChanged(AT, MemberRole.REPLICA, MemberRole.PRIMARY));
-            node.tell(new HaEvent.MemberChanged(AT, MemberName.of("b"), "replica", "streaming"));
+            node.publishEvent(new HaEvent.RoleChanged(AT, MemberRole.REPLICA, MemberRole.PRIMARY));
+            node.publishEvent(new HaEvent.MemberChanged(AT, MemberName.of("b"), "replica", "streaming"));
             assertThat(reader.next("event:")).isEqualTo("event: role");
             assertThat(reader.next("data:"))
                     .contains("\"after\": \"primary\"")
@@ -86,26 +86,26 @@ class EventsTest {
     }
 
     @Test
-    void a_reader_that_left_is_forgotten_with_the_next_event() throws Exception {
+    void a_disconnected_client_is_unsubscribed_at_the_next_event() throws Exception {
         new Reader().close();
         Eventually.await(
                 "the reader is forgotten",
                 () -> {
-                    node.tell(new HaEvent.StoreBack(AT));
+                    node.publishEvent(new HaEvent.StoreBack(AT));
                     return node.streams() == 0;
                 });
     }
 
     @Test
     @Tag("slow")
-    void a_reader_that_does_not_read_is_cut_off_and_stops_nobody() throws Exception {
+    void a_client_that_does_not_read_is_disconnected_and_blocks_nothing() throws Exception {
         try (Reader _ = new Reader()) {
             String longSentence = "x".repeat(100_000);
             Eventually.await(
                     "the reader is cut off",
                     Duration.ofSeconds(60),
                     () -> {
-                        node.tell(new HaEvent.LeaseLost(AT, longSentence));
+                        node.publishEvent(new HaEvent.LeaseLost(AT, longSentence));
                         return node.streams() == 0;
                     });
             assertThat(RawHttp.get(server.address(), "/live").status()).isEqualTo(200);

@@ -29,7 +29,7 @@ class EveryRouteTest {
     }
 
     @Test
-    void whatChangesSomethingAsksForThePassword() throws Exception {
+    void every_route_that_changes_state_requires_the_password() throws Exception {
         node.look();
         var before = node.keys.entries();
         try (RestServer server = server(Map.of("username", "u", "password", "p"))) {
@@ -54,7 +54,7 @@ class EveryRouteTest {
     }
 
     @Test
-    void noRouteShowsTheResultOfACommandWithoutCredentials() throws Exception {
+    void no_route_shows_the_result_of_a_command_without_credentials() throws Exception {
         node.look();
         node.documents.put("pg1/restart", "private result");
         node.status =
@@ -96,7 +96,7 @@ class EveryRouteTest {
     }
 
     @Test
-    void probesHaveTheStatusOfAGetAndNoBody() throws Exception {
+    void probes_have_the_status_of_a_get_and_no_body() throws Exception {
         node.look();
         try (RestServer server = server(Map.of())) {
             for (Routes.Described route : routes.described()) {
@@ -115,7 +115,7 @@ class EveryRouteTest {
     }
 
     @Test
-    void withoutAStoreReadsAnswerAsBefore() throws Exception {
+    void reads_work_while_the_dcs_is_unreachable() throws Exception {
         node.look();
         try (RestServer server = server(Map.of())) {
             for (Routes.Described route : routes.described()) {

@@ -152,7 +152,7 @@ public final class FakeNode implements HaNode {
         return listeners.size() - 1;
     }
 
-    void tell(HaEvent event) {
+    void publishEvent(HaEvent event) {
         listeners.forEach(listener -> listener.on(event));
     }
 
@@ -183,7 +183,7 @@ public final class FakeNode implements HaNode {
                 return new Reply.Answered(200, "application/json", document);
             }
             return to.apiUrl().contains(":1/")
-                    ? new Reply.Silent("not there")
+                    ? new Reply.NoMemberResponse("not there")
                     : new Reply.Answered(200, "text/plain", "restarted successfully");
         }
 

@@ -45,7 +45,7 @@ class FuzzTest {
 
     @Test
     @Tag("slow")
-    void badBodiesAreRefusedAndChangeNothing() throws Exception {
+    void bad_bodies_are_refused_and_change_nothing() throws Exception {
         FakeNode node = new FakeNode();
         DcsEntry config = new DcsEntry.Config(ConfigDocument.of(Map.of("loop_wait", 10L)));
         assertThat(

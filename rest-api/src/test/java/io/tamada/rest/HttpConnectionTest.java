@@ -42,13 +42,13 @@ class HttpConnectionTest {
                 "GET http://x/primary HTTP/1.0\r\n\r\n",
                 "GET //primary HTTP/1.0\r\n\r\n"
             })
-    void looseRequestsAreAnswered(String request) throws IOException {
+    void requests_with_lax_syntax_are_accepted(String request) throws IOException {
         assertThat(talk(request)).startsWith("HTTP/1.1 200 OK\r\n");
     }
 
     @ParameterizedTest
     @CsvSource({"GET /primary, HTTP/1.1 200", "POST /restart, ''"})
-    void theEndOfTheInputCompletesOnlyARequestThatChangesNothing(String request, String answer)
+    void the_end_of_the_input_completes_only_a_request_that_changes_nothing(String request, String answer)
             throws IOException {
         try (Socket socket = RawHttp.connect(server.address())) {
             send(socket, request + " HTTP/1.0\n");
@@ -67,12 +67,12 @@ class HttpConnectionTest {
         "/replicas, 503",
         "/read-only-sync/x, 404"
     })
-    void aPathThatNamesAHealthCheckRunsIt(String path, int status) throws IOException {
+    void a_path_that_names_a_health_check_runs_it(String path, int status) throws IOException {
         assertThat(RawHttp.get(server.address(), path).status()).isEqualTo(status);
     }
 
     @Test
-    void anOverlongUriAndARepeatedHostAreRefused() throws IOException {
+    void an_overlong_uri_and_a_repeated_host_are_refused() throws IOException {
         assertThat(talk("GET /" + "x".repeat(20_000) + " HTTP/1.0\r\n\r\n"))
                 .startsWith("HTTP/1.1 414 URI Too Long");
         assertThat(talk("GET /?" + "a&".repeat(100) + " HTTP/1.0\r\n\r\n"))
@@ -83,7 +83,7 @@ class HttpConnectionTest {
     }
 
     @Test
-    void largeBodiesShareOneLimit() throws IOException {
+    void large_bodies_share_one_limit() throws IOException {
         String large =
                 "PUT /config HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 1000000\r\n\r\n";
         String medium = " ".repeat(100_000) + "{\"a\":1}";
@@ -103,7 +103,7 @@ class HttpConnectionTest {
     }
 
     @Test
-    void theConfigurationCannotGrowWithoutLimit() throws IOException {
+    void the_configuration_cannot_grow_without_limit() throws IOException {
         for (String value :
                 List.of("\"" + ",".repeat(300_000) + "\"", "[" + "0,".repeat(6_000) + "0]")) {
             assertThat(
@@ -126,7 +126,7 @@ class HttpConnectionTest {
     }
 
     @Test
-    void aBodyMayComeInChunks() throws IOException {
+    void a_body_may_come_in_chunks() throws IOException {
         assertThat(
                         talk(
                                 "PUT /config HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n"
@@ -136,7 +136,7 @@ class HttpConnectionTest {
     }
 
     @Test
-    void aBodyThatNobodyReadsIsNeverTakenForARequest() throws IOException {
+    void a_body_that_nobody_reads_is_never_taken_for_a_request() throws IOException {
         assertThat(
                         talk(
                                 "POST /nothing HTTP/1.1\r\nContent-Length: "
@@ -149,13 +149,13 @@ class HttpConnectionTest {
     }
 
     @Test
-    void anOldClientMayKeepItsConnection() throws IOException {
+    void an_old_client_may_keep_its_connection() throws IOException {
         assertThat(talk("HEAD / HTTP/1.0\r\nConnection: Keep-Alive\r\n\r\n" + LAST))
                 .containsSubsequence("HTTP/1.1 200", "Connection: keep-alive", "HTTP/1.1 503");
     }
 
     @Test
-    void aClientThatWaitsIsAskedForItsBody() throws IOException {
+    void a_client_that_expects_100_continue_gets_it() throws IOException {
         String proceed = "HTTP/1.1 100 Continue\r\n\r\n";
         try (Socket socket = RawHttp.connect(server.address())) {
             send(

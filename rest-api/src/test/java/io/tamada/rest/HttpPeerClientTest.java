@@ -95,7 +95,7 @@ class HttpPeerClientTest {
     /// Who compares himself with an old position of another may take the lead from somebody who has
     /// more.
     @Test
-    void peersTellWhatTheyHaveNow() throws Exception {
+    void peers_report_their_current_position() throws Exception {
         node.status = Statuses.replica().postgres(Statuses.standby(100, 100, null, null)).build();
         node.unseen = Statuses.replica().postgres(Statuses.standby(200, 100, null, null)).build();
         Peer peer = new Peer(PG1, url(server.address().getPort()));
@@ -107,7 +107,7 @@ class HttpPeerClientTest {
 
     @Test
     @Tag("slow")
-    void allAreAskedAtOnceAndTheSilentHoldUpNobody() throws Exception {
+    void an_unresponsive_peer_does_not_delay_the_others() throws Exception {
         try (ServerSocket mute = peer("HTTP/1.1 200 OK\r\n");
                 ServerSocket trickling = peer("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{")) {
             List<Peer> peers =
@@ -126,7 +126,7 @@ class HttpPeerClientTest {
     }
 
     @Test
-    void aStatusThatSaysNoIsStillAnAnswer() throws Exception {
+    void a_status_document_is_read_whatever_its_status_code() throws Exception {
         node.status = Statuses.replica().at(node.time).neverSeen().build();
         Peer peer = new Peer(PG0, "http://127.0.0.1:" + server.address().getPort() + "/primary");
         assertThat(client.ask(List.of(peer), in(Duration.ofSeconds(20))).get(PG0))
@@ -134,7 +134,7 @@ class HttpPeerClientTest {
     }
 
     @Test
-    void consentIsGivenToTheLetterAndWithThePassword() throws Exception {
+    void a_failsafe_request_with_the_password_gets_consent() throws Exception {
         List<Peer> peers = List.of(new Peer(PG0, url(server.address().getPort())));
         assertThat(client.failsafe(PING, peers, in(Duration.ofSeconds(20))).get(PG0))
                 .isInstanceOf(Consent.Denied.class);
@@ -148,7 +148,7 @@ class HttpPeerClientTest {
     }
 
     @Test
-    void aVoteIsAskedForInItsOwnWay() throws Exception {
+    void a_vote_request_differs_from_a_consent_request() throws Exception {
         List<Peer> peers = List.of(new Peer(PG0, url(server.address().getPort())));
         Candidacy candidacy = new Candidacy(PG1, Duration.ofSeconds(30));
         node.failsafeReply = new HaNode.FailsafeReply.Bound("it lets pg2 go on");
@@ -162,7 +162,7 @@ class HttpPeerClientTest {
     }
 
     @Test
-    void consentIsAskedForOnceMoreOverANewConnection() throws Exception {
+    void consent_is_asked_for_once_more_over_a_new_connection() throws Exception {
         try (HttpPeerClient anonymous = new HttpPeerClient(PeerSettings.NONE);
                 ServerSocket shaky =
                         peer("", "HTTP/1.1 200 OK\r\nContent-Length: 8\r\n\r\nAccepted")) {
@@ -178,7 +178,7 @@ class HttpPeerClientTest {
     }
 
     @Test
-    void almostAcceptedIsDenied() throws Exception {
+    void only_the_exact_body_accepted_is_consent() throws Exception {
         try (ServerSocket chatty = peer("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nAccepted\n");
                 ServerSocket redirecting =
                         peer(
@@ -197,7 +197,7 @@ class HttpPeerClientTest {
     }
 
     @Test
-    void endlessAnswersAreGivenUp() throws Exception {
+    void an_endless_response_is_aborted() throws Exception {
         String endless =
                 "HTTP/1.1 200 OK\r\nContent-Length: 3000000\r\n\r\n" + " ".repeat(2_000_000);
         try (ServerSocket chatty = peer(endless)) {
@@ -208,7 +208,7 @@ class HttpPeerClientTest {
     }
 
     @Test
-    void aPeerIsConnectedToBeforeAnybodyHasAQuestion() throws Exception {
+    void connections_to_peers_are_opened_in_advance() throws Exception {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             listener.setSoTimeout(20_000);
             client.keepWarm(List.of(new Peer(PG1, url(listener.getLocalPort()))));
@@ -224,14 +224,14 @@ class HttpPeerClientTest {
     }
 
     @Test
-    void aWakeupStartsACycleOfThePeer() {
+    void a_wakeup_starts_a_cycle_of_the_peer() {
         client.wake(List.of(new Peer(PG0, url(server.address().getPort()))));
 
         Eventually.await("the peer is woken", () -> !node.wakes.isEmpty());
     }
 
     @Test
-    void anyAnswerIsASignOfLife() throws Exception {
+    void any_response_shows_that_a_peer_is_alive() throws Exception {
         assertThat(
                         client.isAlive(
                                 new Peer(PG0, url(server.address().getPort())),

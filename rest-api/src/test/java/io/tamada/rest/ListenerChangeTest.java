@@ -42,7 +42,7 @@ class ListenerChangeTest {
     }
 
     @Test
-    void oneAddressTakesThePlaceOfAll() throws IOException {
+    void a_specific_address_replaces_the_wildcard_address() throws IOException {
         try (RestServer server = start("*")) {
             server.reload(on("127.0.0.1:" + port, Map.of()));
             answers(server);
@@ -52,7 +52,7 @@ class ListenerChangeTest {
     }
 
     @Test
-    void anAddressThatCantBeListenedOnLeavesTheFormerOne() throws IOException {
+    void the_previous_address_is_kept_if_the_new_one_cannot_be_bound() throws IOException {
         try (RestServer server = start("127.0.0.1")) {
             RestSettings elsewhere = on("192.0.2.77:" + port, Map.of());
             assertThatThrownBy(() -> server.reload(elsewhere))
@@ -64,7 +64,7 @@ class ListenerChangeTest {
 
     /// It is open already while the former one waits for a request to end.
     @Test
-    void aNewListenerKnowsFromItsFirstRequestOnWhoMayCommand() throws Exception {
+    void a_new_listener_applies_its_access_rules_from_the_first_request() throws Exception {
         node.engine = _ -> new CompletableFuture<>();
         int next = FreePorts.next();
         RestSettings guarded = on("127.0.0.1:" + next, Map.of("auth", "user:password"));
@@ -90,7 +90,7 @@ class ListenerChangeTest {
 
     /// The request and the reload wait for each other, so the reload must interrupt the request.
     @Test
-    void theRequestThatReplacesItsOwnListenerIsAnswered() throws Exception {
+    void the_request_that_replaces_its_own_listener_is_answered() throws Exception {
         CompletableFuture<Thread> reloading = new CompletableFuture<>();
         CountDownLatch asked = new CountDownLatch(1);
         HostProgram program =

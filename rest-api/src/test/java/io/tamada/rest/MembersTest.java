@@ -65,7 +65,7 @@ class MembersTest {
     }
 
     @Test
-    void a_request_for_another_member_is_passed_on_as_it_is() throws IOException {
+    void a_request_for_another_member_is_forwarded_unchanged() throws IOException {
         Answer answer = post("/members/pg1/restart", "{\"restart_pending\": true}");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.body()).isEqualTo("restarted successfully");
@@ -81,7 +81,7 @@ class MembersTest {
     }
 
     @Test
-    void questions_are_passed_on_with_their_parameters() throws IOException {
+    void reads_are_forwarded_with_their_parameters() throws IOException {
         RawHttp.get(
                 server.address(), "/members/pg1/journal?until=7&since=2030-01-01T00:00:00%2B01:00");
         RawHttp.send(server.address(), "DELETE", "/members/pg1/restart", "");
@@ -115,7 +115,7 @@ class MembersTest {
     }
 
     @Test
-    void silence_and_wrong_names_are_told_apart() throws IOException {
+    void an_unreachable_member_and_an_unknown_name_give_different_errors() throws IOException {
         assertThat(post("/members/dead/reload", "").status()).isEqualTo(504);
         assertThat(post("/members/nobody/restart", "").status()).isEqualTo(404);
         assertThat(post("/members/pg1/config", "{\"a\": 1}").status()).isEqualTo(404);
@@ -125,7 +125,7 @@ class MembersTest {
     }
 
     @Test
-    void passing_on_asks_for_authority_as_doing_it_here_does() throws IOException {
+    void forwarding_requires_the_same_access_as_a_local_request() throws IOException {
         Map<String, Object> auth =
                 Map.of("authentication", Map.of("username", "u", "password", "p"));
         try (RestServer guarded = RestServer.start(settings(auth), node, () -> {})) {
@@ -139,7 +139,7 @@ class MembersTest {
     }
 
     @Test
-    void live_shows_the_lease_as_it_runs() throws IOException {
+    void live_shows_the_remaining_lease_time() throws IOException {
         Map<String, ?> live = Json.parseObject(RawHttp.get(server.address(), "/live").body());
         assertThat(live.get("leader")).isEqualTo("pg0");
         Map<?, ?> lease = (Map<?, ?>) Objects.requireNonNull(live.get("lease"));
@@ -155,7 +155,7 @@ class MembersTest {
         trend.close();
         Instant start = Instant.parse("2030-01-01T00:00:00Z");
         for (int i = 0; i < 1_000; i++) {
-            trend.take(node.status, start.plusSeconds(10L * i));
+            trend.recordSample(node.status, start.plusSeconds(10L * i));
         }
         List<?> samples = (List<?>) Objects.requireNonNull(trend.document().get("samples"));
         assertThat(samples).hasSize(360);

@@ -40,7 +40,7 @@ class OperationsTest {
     }
 
     @Test
-    void whatCameOfItIsToldLater() throws IOException {
+    void the_result_of_an_async_command_is_available_later() throws IOException {
         Answer begun = begin("{\"role\": \"primary\"}");
         assertThat(begun.status()).isEqualTo(202);
         assertThat(begun.header("Location"))
@@ -57,7 +57,7 @@ class OperationsTest {
     }
 
     @Test
-    void refusalsAreToldTheSameWay() throws IOException {
+    void the_refusal_of_an_async_command_is_available_later() throws IOException {
         Answer begun = begin("{\"colour\": 1}");
         Eventually.await("it has ended", () -> operation(begun).get("status") != null);
         assertThat(operation(begun)).containsEntry("status", 400L);
@@ -65,7 +65,7 @@ class OperationsTest {
     }
 
     @Test
-    void aTrackedCloneIsAnsweredWhenItBeginsAndHasItsResultLater() throws IOException {
+    void a_tracked_clone_is_answered_when_it_begins_and_has_its_result_later() throws IOException {
         end.complete(new OperatorRequest.Outcome.Done());
         Answer cancelled = RawHttp.send(server.address(), "POST", "/reinitialize?track=true", "");
         assertThat(cancelled.status()).isEqualTo(200);
@@ -83,7 +83,7 @@ class OperationsTest {
     }
 
     @Test
-    void aRestartedAgentDoesNotReuseAnId() throws IOException {
+    void a_restarted_agent_does_not_reuse_an_id() throws IOException {
         String earlier = begin("").header("Location");
         node.time.advance(Duration.ofSeconds(1));
         try (RestServer restarted =
@@ -97,7 +97,7 @@ class OperationsTest {
     }
 
     @Test
-    void onlySoManyGoOnAndOldOnesAreForgotten() throws IOException {
+    void running_operations_are_limited_and_old_results_expire() throws IOException {
         String first = begin("").header("Location");
         for (int i = 1; i < 100; i++) {
             assertThat(begin("").status()).isEqualTo(202);

@@ -69,7 +69,7 @@ class PeerPasswordTest {
         "200,demo,pg2,1",
         "200,demo,pg0,2"
     })
-    void theNextOwnerOfAnAddressGetsNoPasswordAndNoCommand(
+    void the_next_owner_of_an_address_gets_no_password_and_no_command(
             int code, String scope, String name, String id) throws Exception {
         other.serve(code, _ -> scope == null ? "Accepted" : status(scope, name, id));
         List<Peer> peers = List.of(peer);
@@ -88,13 +88,13 @@ class PeerPasswordTest {
                                 .get(peer.name()))
                 .isInstanceOf(Consent.Denied.class);
         assertThat(client.forward(peer, "POST", "/pooler", "{}", soon()))
-                .isInstanceOf(MemberRelay.Reply.Silent.class);
+                .isInstanceOf(MemberRelay.Reply.NoMemberResponse.class);
 
         assertThat(other.requests).isNotEmpty().allMatch(request -> request.matches("GET \\S+"));
     }
 
     @Test
-    void patroniGetsThePasswordOnlyWithACommandAfterItsStatus() throws Exception {
+    void patroni_gets_the_password_only_with_a_command_after_its_status() throws Exception {
         other.serve(200, _ -> status("demo", "pg0", "1"));
         var _ = client.ask(List.of(peer), soon());
         var _ = client.forward(peer, "POST", "/reload", null, soon());
@@ -103,7 +103,7 @@ class PeerPasswordTest {
     }
 
     @Test
-    void patroniConsentsWithoutAStatusIfItsFailsafeListHasBothMembers() throws Exception {
+    void patroni_consents_without_a_status_if_its_failsafe_list_has_both_members() throws Exception {
         String list = "{\"pg0\": \"%s\", \"pg1\": \"%s\"}".formatted(peer.apiUrl(), OWN_URL);
         other.serve(200, request -> request.equals("GET /failsafe") ? list : "Accepted");
         assertThat(client.failsafe(PING, List.of(peer), soon()).get(peer.name()))
@@ -112,7 +112,7 @@ class PeerPasswordTest {
     }
 
     @Test
-    void aMemberThatProtectsItsReadsIsStillReached() throws Exception {
+    void a_member_that_protects_its_reads_is_still_reached() throws Exception {
         FakeNode node = new FakeNode();
         client.expectCluster(node.status().scope(), ClusterView.EMPTY);
         try (RestServer server = RestServer.start(RestSettings.of(RESTAPI), node, () -> {})) {

@@ -47,7 +47,7 @@ class PreviousConfigTest {
     }
 
     @Test
-    void aClientThatWouldStoreTheMaskIsRefused() throws IOException {
+    void a_client_that_would_store_the_mask_is_refused() throws IOException {
         Answer answer = ask("");
 
         assertThat(answer.status()).isEqualTo(409);
@@ -55,7 +55,7 @@ class PreviousConfigTest {
     }
 
     @Test
-    void aClientThatFillsInTheSecretGetsTheMask() throws IOException {
+    void a_client_that_fills_in_the_secret_gets_the_mask() throws IOException {
         assertThat(ask(", \"masked\": true").body()).isEqualTo("{\"token\": \"******\"}");
     }
 }

@@ -33,7 +33,7 @@ class RememberedPauseTest {
     }
 
     @Test
-    void aPausedMemberStoresItsCopyWithoutThePause() throws IOException {
+    void a_paused_member_stores_its_copy_without_the_pause() throws IOException {
         Answer answer = resume(Map.of("pause", true, "ttl", 45, "synchronous_mode", true));
 
         assertThat(answer.status()).isEqualTo(200);
@@ -42,7 +42,7 @@ class RememberedPauseTest {
     }
 
     @Test
-    void aMemberThatIsNotPausedLeavesItToTheLeader() throws IOException {
+    void a_member_that_is_not_paused_leaves_it_to_the_leader() throws IOException {
         assertThat(resume(Map.of("ttl", 45)).status()).isEqualTo(503);
     }
 }

@@ -141,7 +141,7 @@ class RestServerTest {
     // Health checks and reads.
 
     @Test
-    void primaryAnswersWithTheStatusDocument() throws IOException {
+    void primary_answers_with_the_status_document() throws IOException {
         Answer answer = RawHttp.get(address, "/primary");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.header("Content-Type")).isEqualTo("application/json");
@@ -163,7 +163,7 @@ class RestServerTest {
         "/patroni, 200, 0/C8",
         "/patroni?cached=true, 200, 0/64",
     })
-    void whoeverReadsHisOwnWritesIsToldOfNow(String path, int status, String position)
+    void read_your_writes_uses_the_current_position(String path, int status, String position)
             throws IOException {
         node.status = standbyAt(100);
         node.unseen = standbyAt(200);
@@ -173,7 +173,7 @@ class RestServerTest {
     }
 
     @Test
-    void aStandbyThatIsTooBusyToProbeReportsNoPosition() throws Exception {
+    void a_standby_that_is_too_busy_to_probe_reports_no_position() throws Exception {
         node.status = standbyAt(100);
         Semaphore waiting = new Semaphore(0);
         CompletableFuture<Void> probed = new CompletableFuture<>();
@@ -206,7 +206,7 @@ class RestServerTest {
     }
 
     @Test
-    void documentFollowsTheSnapshot() throws IOException {
+    void document_follows_the_snapshot() throws IOException {
         assertThat(RawHttp.get(address, "/patroni").body()).contains("\"role\": \"primary\"");
         node.status = Statuses.replica().at(node.time).build();
         assertThat(RawHttp.get(address, "/patroni").body()).contains("\"role\": \"replica\"");
@@ -216,7 +216,7 @@ class RestServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"HEAD", "OPTIONS"})
-    void probesGetTheStatusAlone(String method) throws IOException {
+    void head_and_options_get_only_the_status_code(String method) throws IOException {
         for (String version : List.of("1.0", "1.1")) {
             String answer =
                     RawHttp.talk(
@@ -233,7 +233,7 @@ class RestServerTest {
     }
 
     @Test
-    void oldClientsAreAnsweredAndTheConnectionCloses() throws IOException {
+    void old_clients_are_answered_and_the_connection_closes() throws IOException {
         assertThat(RawHttp.talk(address, "OPTIONS / HTTP/1.0\r\n\r\n"))
                 .startsWith("HTTP/1.1 200 OK\r\n");
         Answer get = RawHttp.parse(RawHttp.talk(address, "GET /patroni HTTP/1.0\r\n\r\n"));
@@ -242,7 +242,7 @@ class RestServerTest {
     }
 
     @Test
-    void pathsAreFoundByTheirFirstPart() throws IOException {
+    void paths_are_found_by_their_first_part() throws IOException {
         assertThat(RawHttp.get(address, "/patroni/anything").status()).isEqualTo(200);
         assertThat(RawHttp.get(address, "/nothing").status()).isEqualTo(404);
         assertThat(RawHttp.get(address, "/xleaderx").status()).isEqualTo(404);
@@ -253,12 +253,12 @@ class RestServerTest {
 
     @ParameterizedTest
     @CsvSource({"//primary/, 200", "//replica/, 503", "///replica, 503", "//any.host/restart, 404"})
-    void moreSlashesInFrontMeanNothing(String path, int status) throws IOException {
+    void extra_leading_slashes_are_ignored(String path, int status) throws IOException {
         assertThat(RawHttp.get(address, path).status()).isEqualTo(status);
     }
 
     @Test
-    void clusterHistoryConfigAndFailsafeComeFromTheSnapshotWithItsAge() throws Exception {
+    void cluster_history_config_and_failsafe_come_from_the_snapshot_with_its_age() throws Exception {
         node.time.advance(Duration.ofMillis(1500));
         Answer cluster = RawHttp.get(address, "/cluster");
         assertThat(cluster.status()).isEqualTo(200);
@@ -274,7 +274,7 @@ class RestServerTest {
     }
 
     @Test
-    void nothingIsShownOfAStoreThatNeverAnswered() throws IOException {
+    void cluster_data_is_unavailable_before_the_first_dcs_read() throws IOException {
         node.status = Statuses.primary().at(node.time).neverSeen().build();
         assertThat(RawHttp.get(address, "/cluster").status()).isEqualTo(503);
         assertThat(RawHttp.get(address, "/config").status()).isEqualTo(502);
@@ -283,7 +283,7 @@ class RestServerTest {
     }
 
     @Test
-    void journalIsCutOnRequest() throws IOException {
+    void the_journal_is_filtered_by_query_parameters() throws IOException {
         for (int i = 1; i <= 3; i++) {
             node.journal.add(
                     new JournalEntry(
@@ -319,7 +319,7 @@ class RestServerTest {
     // Configuration.
 
     @Test
-    void patchMergesAndIsSeenAtOnce() throws Exception {
+    void patch_merges_and_is_seen_at_once() throws Exception {
         Answer answer =
                 RawHttp.send(
                         address,
@@ -342,7 +342,7 @@ class RestServerTest {
                 "{\"maximum_lag_on_failover\": [1]} | maximum_lag_on_failover: [1] is not a size",
                 "{\"slots\": {\"Not-A-Name\": {\"type\": \"physical\"}}} | slots"
             })
-    void whatNobodyCouldUseIsRefused(String patch, String reason) throws Exception {
+    void an_invalid_configuration_is_refused(String patch, String reason) throws Exception {
         ClusterView before = view();
         Answer answer = RawHttp.send(address, "PATCH", "/config", patch);
         assertThat(answer.status()).isEqualTo(400);
@@ -353,7 +353,7 @@ class RestServerTest {
     }
 
     @Test
-    void anOldMistakeHindersNoOtherChange() throws Exception {
+    void a_stored_invalid_value_does_not_block_other_changes() throws Exception {
         write(new DcsEntry.Config(ConfigDocument.of(Map.of("ttl", "soon"))));
         assertThat(RawHttp.send(address, "PATCH", "/config", "{\"loop_wait\": 5}").status())
                 .isEqualTo(200);
@@ -361,7 +361,7 @@ class RestServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dry_run=true", "dry_run", "dry_run="})
-    void aDryRunTellsWhatWouldComeOfIt(String query) throws Exception {
+    void a_dry_run_returns_the_resulting_configuration(String query) throws Exception {
         ClusterView before = view();
         Answer answer = RawHttp.send(address, "PATCH", "/config?" + query, "{\"loop_wait\": 20}");
         assertThat(answer.status()).isEqualTo(200);
@@ -381,7 +381,7 @@ class RestServerTest {
                 "{\"postgresql\": {}}",
                 "{\"pause\": true}"
             })
-    void putRefusesAnEmptyConfiguration(String body) throws Exception {
+    void put_refuses_an_empty_configuration(String body) throws Exception {
         assertThat(RawHttp.send(address, "PUT", "/config", "{\"ttl\": 40}").status())
                 .isEqualTo(200);
         assertThat(RawHttp.send(address, "PUT", "/config", body).status()).isEqualTo(400);
@@ -389,7 +389,7 @@ class RestServerTest {
     }
 
     @Test
-    void putDoesNotTurnOffSynchronousModeByOmission() throws Exception {
+    void put_does_not_turn_off_synchronous_mode_by_omission() throws Exception {
         RawHttp.send(
                 address,
                 "PUT",
@@ -405,7 +405,7 @@ class RestServerTest {
     }
 
     @Test
-    void putReplaces() throws Exception {
+    void put_replaces() throws Exception {
         Answer answer =
                 RawHttp.send(address, "PUT", "/config", "{\"a\": [1, 2.5, null, \"\u00e9\"]}");
         assertThat(answer.body()).isEqualTo("{\"a\": [1, 2.5, null, \"\\u00e9\"]}");
@@ -425,7 +425,7 @@ class RestServerTest {
                 "\"x\" | 400",
                 "'' | 411"
             })
-    void badBodiesChangeNothing(String body, int status) throws Exception {
+    void bad_bodies_change_nothing(String body, int status) throws Exception {
         ClusterView before = view();
         for (String path : List.of("/config", "/switchover", "/failover", "/failsafe")) {
             String method = path.equals("/config") ? "PATCH" : "POST";
@@ -437,7 +437,7 @@ class RestServerTest {
     }
 
     @Test
-    void longAndDeepBodiesAreRefused() throws Exception {
+    void long_and_deep_bodies_are_refused() throws Exception {
         assertThat(
                         RawHttp.send(address, "PATCH", "/config", "{\"a\": " + "[".repeat(5000))
                                 .status())
@@ -454,7 +454,7 @@ class RestServerTest {
     }
 
     @Test
-    void withoutAStoreCommandsSaySoAndReadsGoOn() throws Exception {
+    void without_the_dcs_commands_fail_and_reads_work() throws Exception {
         node.faults.unreachable(true);
         assertThat(RawHttp.send(address, "PATCH", "/config", "{\"a\": 1}").status()).isEqualTo(503);
         assertThat(RawHttp.send(address, "PUT", "/config", "{\"a\": 1}").status()).isEqualTo(503);
@@ -466,7 +466,7 @@ class RestServerTest {
     // Switchover.
 
     @Test
-    void switchoverEndsWhenAnotherLeads() throws Exception {
+    void switchover_ends_when_another_leads() throws Exception {
         node.onWake = () -> handOver(PG1);
         Answer answer = post("/switchover", "{\"leader\": \"pg0\", \"candidate\": \"pg1\"}");
         assertThat(answer.body()).isEqualTo("Successfully switched over to \"pg1\"");
@@ -474,7 +474,7 @@ class RestServerTest {
     }
 
     @Test
-    void failoverTellsWhoWonInstead() throws Exception {
+    void a_failover_reports_when_another_member_was_promoted() throws Exception {
         node.onWake = () -> handOver(MemberName.of("pg2"));
         Answer answer = post("/failover", "{\"candidate\": \"pg1\"}");
         assertThat(answer.body()).isEqualTo("Failed over to \"pg2\" instead of \"pg1\"");
@@ -482,7 +482,7 @@ class RestServerTest {
     }
 
     @Test
-    void switchoverFailsWhenTheWishIsDropped() throws Exception {
+    void a_switchover_fails_when_its_request_is_removed() throws Exception {
         node.onWake =
                 () -> {
                     try {
@@ -497,7 +497,7 @@ class RestServerTest {
     }
 
     @Test
-    void anAbandonedSwitchoverSaysWhyAndIsInTheHistory() throws Exception {
+    void an_abandoned_switchover_says_why_and_is_in_the_history() throws Exception {
         String why = "pg1 did not become a synchronous standby within 20 s";
         MemberExtras tamada = MemberExtras.builder().software("tamada").build();
         write(new DcsEntry.Member(MemberStatus.builder(PG0).extra(tamada).build()));
@@ -532,7 +532,7 @@ class RestServerTest {
     }
 
     @Test
-    void aCommandRunsOnlyWhileItsConfirmedPlanHolds() throws Exception {
+    void a_command_runs_only_while_its_confirmed_plan_holds() throws Exception {
         String query = "?action=switchover&candidate=pg1&scheduled=true";
         String confirmed =
                 query
@@ -551,14 +551,14 @@ class RestServerTest {
     }
 
     @Test
-    void aSwitchoverToTheLeaderIsInvalid() throws Exception {
+    void a_switchover_to_the_leader_is_invalid() throws Exception {
         Answer answer = post("/switchover", "{\"leader\": \"pg0\", \"member\": \"pg0\"}");
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.body()).isEqualTo("Switchover target and source are the same");
     }
 
     @Test
-    void aWishThatWasNotAnsweredIsNotCalledRefused() throws Exception {
+    void a_request_whose_dcs_write_timed_out_is_not_reported_as_refused() throws Exception {
         StoreNetwork forgetful =
                 call ->
                         call == StoreNetwork.Call.PUT
@@ -574,7 +574,7 @@ class RestServerTest {
 
     @Test
     @Tag("slow")
-    void switchoverIsGivenUpInTheEnd() throws Exception {
+    void the_wait_for_a_switchover_times_out() throws Exception {
         node.onWake = () -> node.faults.latency(Duration.ofSeconds(2));
         Answer answer = post("/switchover", "{\"leader\": \"pg0\"}");
         assertThat(answer.body())
@@ -610,7 +610,7 @@ class RestServerTest {
                 "{\"leader\": \"pg1\"} | leader name does not match",
                 "{\"leader\": \"pg0\", \"candidate\": \"pg7\"} | candidate does not exists",
             })
-    void impossibleSwitchoversAreNotWritten(String body, String text) throws Exception {
+    void impossible_switchovers_are_not_written(String body, String text) throws Exception {
         Answer answer = post("/switchover", body);
         assertThat(answer.status()).isEqualTo(412);
         assertThat(answer.body()).isEqualTo(text);
@@ -618,7 +618,7 @@ class RestServerTest {
     }
 
     @Test
-    void peersMustBeFit() throws Exception {
+    void a_switchover_needs_an_eligible_candidate() throws Exception {
         node.documents.put("pg1/patroni", STANDBY.formatted("\"nofailover\": true"));
         assertThat(post("/switchover", "{\"leader\": \"pg0\"}").body())
                 .isEqualTo("switchover is not possible: no good candidates have been found");
@@ -628,7 +628,7 @@ class RestServerTest {
     }
 
     @Test
-    void aPauseIsReportedBeforeAnInvalidTime() throws Exception {
+    void a_pause_is_reported_before_an_invalid_time() throws Exception {
         node.status = Statuses.of(node.status).config(Map.of("pause", true)).build();
 
         Answer switchover = post("/switchover", "{\"leader\": \"pg0\", \"scheduled_at\": \"x\"}");
@@ -640,7 +640,7 @@ class RestServerTest {
     }
 
     @Test
-    void synchronousModeNarrowsTheChoice() throws Exception {
+    void synchronous_mode_restricts_the_candidates() throws Exception {
         write(new DcsEntry.Config(ConfigDocument.of(Map.of("synchronous_mode", true))));
         assertThat(post("/switchover", "{\"leader\": \"pg0\"}").body())
                 .isEqualTo("switchover is not possible: can not find sync_standby");
@@ -650,7 +650,7 @@ class RestServerTest {
     }
 
     @Test
-    void switchoversAreScheduledAndTakenBack() throws Exception {
+    void a_switchover_can_be_scheduled_and_cancelled() throws Exception {
         Answer answer =
                 post(
                         "/switchover",
@@ -670,7 +670,7 @@ class RestServerTest {
     }
 
     @Test
-    void runningSwitchoverIsNotTakenBack() throws Exception {
+    void a_running_switchover_cannot_be_cancelled() throws Exception {
         write(new DcsEntry.Failover(new FailoverRequest.Failover(PG1)));
         assertThat(RawHttp.send(address, "DELETE", "/switchover", "").status()).isEqualTo(404);
         assertThat(view().failover()).isNotNull();
@@ -680,7 +680,7 @@ class RestServerTest {
 
     @ParameterizedTest
     @CsvSource({"true, 409, changed concurrently", "false, 502, quota exceeded"})
-    void aRefusedPatchIsAConflictOnlyIfTheKeyHasChanged(boolean changes, int status, String text)
+    void a_refused_patch_is_a_conflict_only_if_the_key_has_changed(boolean changes, int status, String text)
             throws Exception {
         RawHttp.send(address, "PUT", "/config", "{\"ttl\": 40}");
         DistributedConfigStore real = node.store;
@@ -713,7 +713,7 @@ class RestServerTest {
     }
 
     @Test
-    void concurrentPatchesOfDifferentKeysAreAllKept() throws Exception {
+    void concurrent_patches_of_different_keys_are_all_kept() throws Exception {
         RawHttp.send(address, "PUT", "/config", "{\"ttl\": 40}");
         List<String> keys = List.of("a", "b", "c", "d", "e", "f", "g", "h");
         List<Callable<Answer>> patches =
@@ -746,7 +746,7 @@ class RestServerTest {
                 "POST | /failover | {\"candidate\": \"nobody\"} | no_such_member",
                 "DELETE | /switchover | {} | nothing_to_do"
             })
-    void aRefusalHasACode(String method, String path, String body, String code) throws Exception {
+    void a_refusal_has_a_code(String method, String path, String body, String code) throws Exception {
         RawHttp.send(address, "PUT", "/config", "{\"ttl\": 40}");
 
         assertThat(RawHttp.send(address, method, path, body).header("Tamada-Error"))
@@ -761,7 +761,7 @@ class RestServerTest {
                 "master_stop_timeout\": -1",
                 "maximum_lag_on_failover\": -1"
             })
-    void aNumberThatStandsForTheDefaultIsAcceptedWithANote(String setting) throws Exception {
+    void a_number_that_stands_for_the_default_is_accepted_with_a_note(String setting) throws Exception {
         String patch = "{\"synchronous_mode\": true, \"" + setting + "}";
 
         assertThat(RawHttp.send(address, "PATCH", "/config?dry_run=true", patch).body())
@@ -777,7 +777,7 @@ class RestServerTest {
                 "{\"standby_cluster\": null}",
                 "{\"profile\": \"fast\"}"
             })
-    void aStoredMistakeDoesNotStopTheChangeThatMakesItCount(String patch) throws Exception {
+    void a_stored_invalid_value_does_not_block_the_change_that_activates_it(String patch) throws Exception {
         Map<String, Object> stored =
                 new HashMap<>(Map.of("synchronous_node_count", "two", "ttl", "soon"));
         if (patch.contains("standby_cluster")) {
@@ -789,7 +789,7 @@ class RestServerTest {
     }
 
     @Test
-    void aRestartIsAnsweredAfterTheCycleThatPublishesIt() throws Exception {
+    void a_restart_is_answered_after_the_cycle_that_publishes_it() throws Exception {
         AtomicInteger requestsBeforeCycle = new AtomicInteger();
         node.whileProbing = () -> requestsBeforeCycle.set(node.requests.size());
 
@@ -798,14 +798,14 @@ class RestServerTest {
     }
 
     @Test
-    void aRefusedConfigurationNamesNoFallback() throws Exception {
+    void a_refused_configuration_names_no_fallback() throws Exception {
         assertThat(RawHttp.send(address, "PUT", "/config", "{\"ttl\": \"soon\"}").body())
                 .contains("ttl: soon is not")
                 .doesNotContain("using");
     }
 
     @Test
-    void restartIsHandedOver() throws Exception {
+    void a_restart_is_passed_to_the_engine() throws Exception {
         Answer answer = post("/restart", "");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.body()).isEqualTo("restarted successfully");
@@ -831,7 +831,7 @@ class RestServerTest {
                 "IS_LEADER | 503 | is_leader | I am the leader, can not reinitialize",
                 "STOPPING | 503 | failed | this member is shutting down",
             })
-    void refusalsHaveTheirCodesAndTexts(Reason reason, int status, String code, String text)
+    void refusals_have_their_codes_and_texts(Reason reason, int status, String code, String text)
             throws Exception {
         node.engine = _ -> CompletableFuture.completedFuture(new Outcome.Refused(reason, ""));
         node.status = Statuses.of(node.status).at(node.time).task("reinitialize").build();
@@ -842,7 +842,7 @@ class RestServerTest {
     }
 
     @Test
-    void aRestartThatFailedTellsWhy() throws Exception {
+    void a_failed_restart_reports_its_cause() throws Exception {
         String text = "restart failed: there is no program postgres in /nowhere";
         node.engine =
                 _ -> CompletableFuture.completedFuture(new Outcome.Refused(Reason.FAILED, text));
@@ -852,7 +852,7 @@ class RestServerTest {
     }
 
     @Test
-    void reinitializeReadsItsOptions() throws Exception {
+    void reinitialize_reads_its_options() throws Exception {
         assertThat(post("/reinitialize", "").body()).isEqualTo("reinitialize started");
         assertThat(post("/reinitialize", "{\"force\": \"on\", \"from-leader\": true}").status())
                 .isEqualTo(200);
@@ -864,7 +864,7 @@ class RestServerTest {
     }
 
     @Test
-    void reloadIsSetOff() throws Exception {
+    void a_reload_request_starts_a_reload() throws Exception {
         Answer answer = post("/reload", "");
         assertThat(answer.status()).isEqualTo(202);
         assertThat(answer.body()).isEqualTo("reload scheduled");
@@ -874,7 +874,7 @@ class RestServerTest {
     }
 
     @Test
-    void failsafeIsAnsweredToTheLetter() throws Exception {
+    void failsafe_responses_have_the_exact_status_and_text() throws Exception {
         String ping =
                 "{\"name\": \"pg0\", \"conn_url\": \"x\", \"api_url\": \"y\", \"slots\": {\"pg1\": 7}}";
         assertThat(post("/failsafe", ping).status()).isEqualTo(502);
@@ -891,7 +891,7 @@ class RestServerTest {
     }
 
     @Test
-    void aVoteNeedsANameAndATime() throws Exception {
+    void a_vote_request_needs_a_name_and_a_ttl() throws Exception {
         node.failsafeReply = new HaNode.FailsafeReply.Accepted(null);
         String candidacy = "{\"name\": \"pg0\", \"ttl\": 30}";
         assertThat(RawHttp.send(address, "PUT", "/failsafe", candidacy).body())
@@ -910,7 +910,7 @@ class RestServerTest {
     }
 
     @Test
-    void pipelinedRequestsAreAnsweredInOrder() throws IOException {
+    void pipelined_requests_are_answered_in_order() throws IOException {
         String answers =
                 RawHttp.talk(
                         address,
@@ -924,7 +924,7 @@ class RestServerTest {
     }
 
     @Test
-    void oversizedHeadersEndTheConnection() throws IOException {
+    void oversized_headers_end_the_connection() throws IOException {
         try (Socket socket = RawHttp.connect(address)) {
             socket.getOutputStream()
                     .write("GET / HTTP/1.1\r\nX: ".getBytes(StandardCharsets.US_ASCII));
@@ -950,13 +950,13 @@ class RestServerTest {
                 "POST /config HTTP/1.1\r\nContent-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n",
                 "POST /config HTTP/1.1\r\nContent-Length: many\r\n\r\n"
             })
-    void malformedRequestsAreRefused(String request) throws IOException {
+    void malformed_requests_are_refused(String request) throws IOException {
         assertThat(RawHttp.talk(address, request)).startsWith("HTTP/1.1 400");
     }
 
     @Test
     @Tag("slow")
-    void halfARequestIsGivenUpAndHindersNobody() throws IOException {
+    void an_incomplete_request_times_out_and_blocks_no_other() throws IOException {
         RestSettings impatient = settings(Map.of("request_timeout", 1));
         try (RestServer other = RestServer.start(impatient, node, () -> {});
                 Socket head = RawHttp.connect(other.address());
@@ -974,7 +974,7 @@ class RestServerTest {
 
     @Test
     @Tag("slow")
-    void aClientThatSendsNothingIsDisconnectedAfterTheRequestTimeout() throws IOException {
+    void a_client_that_sends_nothing_is_disconnected_after_the_request_timeout() throws IOException {
         server.reload(settings(Map.of("request_timeout", 1)));
         // The socket gives up before the timeout of an idle connection.
         try (Socket silent = RawHttp.connect(server.address())) {
@@ -983,7 +983,7 @@ class RestServerTest {
     }
 
     @Test
-    void aReloadChangesTheMaximumSizeOfABodyExceptForFailsafeRequests() throws IOException {
+    void a_reload_changes_the_maximum_size_of_a_body_except_for_failsafe_requests() throws IOException {
         String body = "{\"name\": \"pg1\"}" + " ".repeat(1024);
         assertThat(RawHttp.send(address, "POST", "/wakeup", body).status()).isEqualTo(200);
 
@@ -996,7 +996,7 @@ class RestServerTest {
     }
 
     @Test
-    void wakeupStartsACycle() throws IOException {
+    void wakeup_starts_a_cycle() throws IOException {
         assertThat(RawHttp.send(address, "POST", "/wakeup", ""))
                 .returns(200, Answer::status)
                 .returns("OK", answer -> answer.body().strip());
@@ -1004,7 +1004,7 @@ class RestServerTest {
     }
 
     @Test
-    void portInUseIsTold() {
+    void a_port_in_use_is_reported() {
         RestSettings same = RestSettings.on(new HostPort("127.0.0.1", address.getPort()));
         assertThatThrownBy(() -> RestServer.start(same, node, () -> {}))
                 .isInstanceOf(IOException.class)
@@ -1013,7 +1013,7 @@ class RestServerTest {
     }
 
     @Test
-    void headersFollowTheSettings() throws IOException {
+    void headers_follow_the_settings() throws IOException {
         Map<String, Object> section =
                 Map.of(
                         "server_tokens",

@@ -7,7 +7,7 @@ import io.tamada.dcs.Json;
 import io.tamada.ha.model.ConfigDocument;
 import io.tamada.rest.PeerSettings.Verification;
 import io.tamada.rest.auth.Allowlist;
-import io.tamada.rest.auth.HostNames;
+import io.tamada.rest.auth.HostAddressCache;
 import io.tamada.testkit.internal.ManualTime;
 import java.net.InetAddress;
 import java.util.List;
@@ -24,7 +24,7 @@ class RestSettingsTest {
     }
 
     @Test
-    void defaultsAreThoseOfTheReference() {
+    void defaults_are_those_of_the_reference() {
         RestSettings settings = of("{\"listen\": \"*:8008\"}");
         assertThat(settings.listen()).isEqualTo(new HostPort("", 8008));
         assertThat(settings.connectAddress()).isEqualTo(settings.listen());
@@ -38,7 +38,7 @@ class RestSettingsTest {
     }
 
     @Test
-    void everythingIsRead() {
+    void every_setting_is_parsed() {
         RestSettings settings =
                 of(
                         """
@@ -80,14 +80,14 @@ class RestSettingsTest {
                 "{\"listen\": \"x:1\", \"authentication\": {\"username\": \"u\"}} | restapi.authentication: both username and password",
                 "{\"listen\": \"x:1\", \"auth\": \"u\"} | restapi.auth: must be of the form user:password",
             })
-    void wrongValuesAreNamed(String json, String message) {
+    void wrong_values_are_named(String json, String message) {
         assertThatThrownBy(() -> of(json))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith(message);
     }
 
     @Test
-    void peersAreVerifiedAsConfigured() {
+    void peers_are_verified_as_configured() {
         ConfigDocument restapi =
                 ConfigDocument.of(
                         Map.of("auth", "u:p", "cafile", "ca", "certfile", "not for clients"));
@@ -116,11 +116,11 @@ class RestSettingsTest {
     }
 
     @Test
-    void networksContainTheirAddresses() throws Exception {
+    void networks_contain_their_addresses() throws Exception {
         Allowlist networks =
                 new Allowlist(
                         List.of("10.1.0.0/15", "192.168.7.7", "fd00::/8", "0.0.0.0/33", "fd00::/x"),
-                        new HostNames(new ManualTime(), Runnable::run));
+                        new HostAddressCache(new ManualTime(), Runnable::run));
         assertThat(networks.contains(InetAddress.getByName("10.0.255.255"))).isTrue();
         assertThat(networks.contains(InetAddress.getByName("10.2.0.0"))).isFalse();
         assertThat(networks.contains(InetAddress.getByName("192.168.7.7"))).isTrue();
@@ -131,7 +131,7 @@ class RestSettingsTest {
     }
 
     @Test
-    void aConnectAddressWithoutAPortHasThatOfItsScheme() {
+    void a_connect_address_without_a_port_has_that_of_its_scheme() {
         assertThat(of("{\"listen\": \"x:1\", \"connect_address\": \"y\"}").apiUrl())
                 .isEqualTo("http://y:80/patroni");
     }

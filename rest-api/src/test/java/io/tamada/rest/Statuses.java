@@ -83,7 +83,7 @@ public final class Statuses {
         s.settings = status.settings();
         s.view = status.view();
         s.state = status.state();
-        s.leaseLeft = status.leaseEdgeNanos() == null ? null : 20 * SECOND;
+        s.leaseLeft = status.leaseExpiryNanos() == null ? null : 20 * SECOND;
         return s;
     }
 
@@ -241,7 +241,7 @@ public final class Statuses {
                 .systemId(SYSTEM)
                 .pendingRestart(pending)
                 .scheduledRestart(scheduled)
-                .leaseEdgeNanos(leaseLeft == null ? null : Long.valueOf(now + leaseLeft))
+                .leaseExpiryNanos(leaseLeft == null ? null : Long.valueOf(now + leaseLeft))
                 .failsafeActive(failsafe)
                 .watchdogFailed(watchdogFailed)
                 .alarm(alarm)
@@ -249,8 +249,8 @@ public final class Statuses {
                 .task(task)
                 .rule("LEADER_HOLDS")
                 .decision("hold")
-                .turnAtNanos(now)
-                .nextTurnNanos(now + nextTurnIn)
+                .cycleEndNanos(now)
+                .nextCycleNanos(now + nextTurnIn)
                 .decisionsByRule(Map.of("LEADER_HOLDS", 3L))
                 .turnTimes(
                         new TurnTimes(

@@ -88,7 +88,7 @@ class TlsTest {
     }
 
     @Test
-    void peersAreVerifiedAsFarAsIsWanted() throws Exception {
+    void peers_are_verified_at_the_configured_level() throws Exception {
         try (RestServer right = RestServer.start(settings(serverFile, "none"), node, () -> {});
                 RestServer misnamed =
                         RestServer.start(settings(otherFile, "none"), node, () -> {})) {
@@ -106,7 +106,7 @@ class TlsTest {
     }
 
     @Test
-    void anExpiredCertificateIsRejectedOnlyIfVerificationWasRequested() throws Exception {
+    void an_expired_certificate_is_rejected_only_if_verification_was_requested() throws Exception {
         Path expired = certificates.signExpired("expired").both();
         Path otherCa = Certificates.authority(folder.resolve("unrelated")).ca();
         try (RestServer server = RestServer.start(settings(expired, "none"), node, () -> {})) {
@@ -136,7 +136,7 @@ class TlsTest {
     }
 
     @Test
-    void theMetricShowsTheExpiryOfTheServedCertificate() throws Exception {
+    void the_metric_shows_the_expiry_of_the_served_certificate() throws Exception {
         Path expired = certificates.signExpired("former").both();
         Path current = Files.copy(expired, folder.resolve("measured.pem"));
         try (RestServer server = RestServer.start(settings(current, "none"), node, () -> {})) {
@@ -163,7 +163,7 @@ class TlsTest {
     }
 
     @Test
-    void anotherServiceOfTheSameAuthorityGetsNoPassword() throws Exception {
+    void another_service_of_the_same_authority_gets_no_password() throws Exception {
         PeerSettings settings =
                 PeerSettings.of(
                         ConfigDocument.EMPTY,
@@ -189,7 +189,7 @@ class TlsTest {
     }
 
     @Test
-    void requiredCertificatesGuardEveryRequest() throws Exception {
+    void required_certificates_guard_every_request() throws Exception {
         try (RestServer server =
                 RestServer.start(settings(serverFile, "required"), node, () -> {})) {
             assertThat(ask(server, clientFile, certificates.ca(), Verification.FULL))
@@ -200,7 +200,7 @@ class TlsTest {
     }
 
     @Test
-    void optionalCertificatesGuardChanges() throws Exception {
+    void optional_certificates_guard_changes() throws Exception {
         try (RestServer server =
                 RestServer.start(settings(serverFile, "optional"), node, () -> {})) {
             assertThat(send(server, context(null), "GET /primary")).startsWith("HTTP/1.1 200");
@@ -213,7 +213,7 @@ class TlsTest {
     }
 
     @Test
-    void renewedCertificatesAreUsedAfterAReload() throws Exception {
+    void renewed_certificates_are_used_after_a_reload() throws Exception {
         Path current = folder.resolve("current.pem");
         Files.copy(serverFile, current);
         RestSettings settings = settings(current, "none");
@@ -232,7 +232,7 @@ class TlsTest {
 
     /// One file is written after the other: no client may meet a pair that doesn't fit.
     @Test
-    void aRenewedCertificateWaitsForItsKey() throws Exception {
+    void a_renewed_certificate_waits_for_its_key() throws Exception {
         Certificates.Signed before = certificates.sign("before", "127.0.0.1");
         Certificates.Signed after = certificates.sign("after", "127.0.0.1");
         Path certfile = Files.copy(before.certificate(), folder.resolve("pair.crt"));
@@ -254,7 +254,7 @@ class TlsTest {
 
     /// Somebody renews them and tells nobody.
     @Test
-    void renewedFilesCountForCallsToPeers() throws Exception {
+    void renewed_files_take_effect_for_requests_to_peers() throws Exception {
         Certificates next = Certificates.authority(folder.resolve("next"));
         RestSettings renewed = settings(next, next.sign("peer", "127.0.0.1").both(), "required");
         Path own = Files.copy(clientFile, folder.resolve("own.pem"));
@@ -276,7 +276,7 @@ class TlsTest {
 
     /// As Patroni's configurations have them.
     @Test
-    void ciphersBearTheNamesThatOpenSslGivesThem() throws Exception {
+    void ciphers_are_configured_by_their_openssl_names() throws Exception {
         Map<String, Object> section = new HashMap<>();
         section.put("listen", "127.0.0.1:0");
         section.put("certfile", serverFile.toString());
@@ -290,7 +290,7 @@ class TlsTest {
     }
 
     @Test
-    void withoutCafileNoClientCertificateIsTrusted() throws Exception {
+    void without_cafile_no_client_certificate_is_trusted() throws Exception {
         Map<String, Object> section = new HashMap<>();
         section.put("listen", "127.0.0.1:0");
         section.put("certfile", serverFile.toString());
@@ -318,7 +318,7 @@ class TlsTest {
     }
 
     @Test
-    void listenerChangesBetweenPlainAndTls() throws Exception {
+    void listener_changes_between_plain_and_tls() throws Exception {
         try (RestServer server = RestServer.start(settings(serverFile, "none"), node, () -> {})) {
             server.reload(RestSettings.on(new HostPort("127.0.0.1", 0)));
             assertThat(RawHttp.get(server.address(), "/primary").status()).isEqualTo(200);
@@ -329,7 +329,7 @@ class TlsTest {
 
     @Test
     @Tag("slow")
-    void unfinishedHandshakeHindersNobody() throws Exception {
+    void an_unfinished_handshake_blocks_no_other_client() throws Exception {
         RestSettings usual = settings(serverFile, "none");
         RestSettings impatient =
                 new RestSettings(
@@ -354,7 +354,7 @@ class TlsTest {
     }
 
     @Test
-    void filesThatCannotBeUsedAreNamed() {
+    void files_that_cannot_be_used_are_named() {
         Path missing = folder.resolve("missing.pem");
         assertThatThrownBy(() -> RestServer.start(settings(missing, "none"), node, () -> {}))
                 .isInstanceOf(IOException.class)

@@ -64,7 +64,7 @@ class VerdictTest {
     }
 
     @Test
-    void theRouteAndTheMetricsShareOneSurvey() throws IOException {
+    void the_route_and_the_metrics_share_one_survey() throws IOException {
         assertThat(get("/verdict"))
                 .contains(
                         "\"state\": \"healthy\"",
@@ -86,7 +86,7 @@ class VerdictTest {
     }
 
     @Test
-    void aMemberThatCannotSeeTheLeaderDoesNotHideAnOutageFromTheAlerts() throws IOException {
+    void a_member_that_cannot_see_the_leader_does_not_hide_an_outage_from_the_alerts() throws IOException {
         node.status = Statuses.replica().at(node.time).view(view.build()).build();
         node.documents.clear();
         assertThat(get("/verdict")).contains("\"state\": \"unknown\"");
@@ -94,7 +94,7 @@ class VerdictTest {
     }
 
     @Test
-    void anAgentThatTerminatesDoesNotJudgeTheOthers() throws IOException {
+    void an_agent_that_terminates_does_not_judge_the_others() throws IOException {
         node.onForward = () -> node.terminating = true;
         for (String path : List.of("/verdict", "/plan?action=pause", "/leader-changes")) {
             assertThat(get(path)).isEqualTo("This member is shutting down");
@@ -102,7 +102,7 @@ class VerdictTest {
     }
 
     @Test
-    void aPlanNamesWhatIsMissingWithoutTheLastStandby() throws IOException {
+    void a_plan_names_what_is_missing_without_the_last_standby() throws IOException {
         node.documents.put("pg1/patroni", STANDBY.formatted(END));
         assertThat(get("/plan?action=restart&member=pg1"))
                 .contains("\"possible\": true", "no_failover")
@@ -115,7 +115,7 @@ class VerdictTest {
     }
 
     @Test
-    void aPlanHasTheFieldsThatTheConsoleReads() throws IOException {
+    void a_plan_has_the_fields_that_the_console_reads() throws IOException {
         node.documents.put("pg1/patroni", STANDBY.formatted(END));
         assertThat(get("/plan?action=failover"))
                 .contains(
@@ -126,7 +126,7 @@ class VerdictTest {
     }
 
     @Test
-    void aScrapeDoesNotWaitForAnUnreachableMember() throws IOException {
+    void a_scrape_does_not_wait_for_an_unreachable_member() throws IOException {
         assertThat(get("/verdict")).contains("\"state\": \"healthy\"");
         CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
         node.onForward = timedOut::join;
@@ -142,21 +142,21 @@ class VerdictTest {
     }
 
     @Test
-    void anOldPositionIsNotMistakenForLag() throws IOException {
+    void an_old_position_is_not_mistaken_for_lag() throws IOException {
         node.documents.put("pg1/health", STANDBY.formatted(1));
         node.documents.put("pg1/patroni", STANDBY.formatted(END));
         assertThat(get("/verdict")).contains("\"state\": \"healthy\"");
     }
 
     @Test
-    void aStaleViewIsNeverHealthy() throws IOException {
+    void a_stale_view_is_never_healthy() throws IOException {
         node.status = Statuses.primary().at(node.time).view(view.build()).staleView().build();
         assertThat(get("/verdict"))
                 .contains("\"state\": \"degraded\"", "dcs_unreachable", "\"possible\": false");
     }
 
     @Test
-    void aMemberThatHasNeverReadTheDcsStillAnswers() throws IOException {
+    void a_member_that_has_never_read_the_dcs_still_answers() throws IOException {
         node.status = Statuses.replica().at(node.time).view(null).build();
         assertThat(get("/verdict")).contains("\"state\": \"unavailable\"", "dcs_unreachable");
 
@@ -165,7 +165,7 @@ class VerdictTest {
     }
 
     @Test
-    void aScrapeRepeatsNoVerdictFromBeforeTheFirstRead() throws IOException {
+    void a_scrape_repeats_no_verdict_from_before_the_first_read() throws IOException {
         node.status = Statuses.replica().at(node.time).view(null).build();
         assertThat(get("/verdict")).contains("\"state\": \"unavailable\"");
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
@@ -179,7 +179,7 @@ class VerdictTest {
     }
 
     @Test
-    void onlyAMissingMemberIsRemoved() throws IOException {
+    void only_a_missing_member_is_removed() throws IOException {
         MemberExtras tamada = MemberExtras.builder().software("tamada").build();
         view.member(MemberStatus.builder(Statuses.PG0).extra(tamada).build());
         node.status =
@@ -214,8 +214,8 @@ class VerdictTest {
     }
 
     @Test
-    void aMissingMemberKeepsItsName() throws IOException {
-        node.tell(new HaEvent.MemberChanged(Instant.EPOCH, MemberName.of("PG-2"), null, null));
+    void a_missing_member_keeps_its_name() throws IOException {
+        node.publishEvent(new HaEvent.MemberChanged(Instant.EPOCH, MemberName.of("PG-2"), null, null));
         view.status(new ClusterStatus(Lsn.of(END), Map.of(), Set.of("pg0", "pg1", "pg_2")));
         node.status = Statuses.primary().at(node.time).view(view.build()).build();
         assertThat(get("/verdict")).contains("\"state\": \"degraded\"", "\"missing\": [\"PG-2\"]");

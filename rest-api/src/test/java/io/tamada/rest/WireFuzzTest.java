@@ -38,7 +38,7 @@ class WireFuzzTest {
     private final Random random = new Random(SEED);
 
     @Test
-    void brokenRequestsAreRefusedAndLeaveNothingBehind() throws Exception {
+    void broken_requests_are_refused_and_leave_nothing_behind() throws Exception {
         FakeNode node = new FakeNode();
         DcsEntry config = new DcsEntry.Config(ConfigDocument.of(Map.of("loop_wait", 10L)));
         Deadline soon = Deadline.after(node.time, Duration.ofSeconds(1));

@@ -58,7 +58,7 @@ public final class AgentLog implements AutoCloseable {
         AgentLog log = new AgentLog(stderr, settings, handler);
         LogManager.getLogManager().reset();
         Logger.getLogger("").addHandler(handler);
-        log.levels(settings);
+        log.applyLevels(settings);
         return log;
     }
 
@@ -67,15 +67,15 @@ public final class AgentLog implements AutoCloseable {
     /// @throws IOException if the log file cannot be written; the previous settings stay in effect
     public synchronized void configure(LogSettings changed, Redactor redactor) throws IOException {
         LogSettings next =
-                settings.directory() == null ? changed : changed.in(settings.directory());
+                settings.directory() == null ? changed : changed.withDirectory(settings.directory());
         handler.use(
                 sink(next, stderr), new LineFormatter(next, redactor), new HeartbeatFilter(next));
-        handler.hold(next.queueSizeMax());
+        handler.setCapacity(next.queueSizeMax());
         settings = next;
-        levels(next);
+        applyLevels(next);
     }
 
-    private void levels(LogSettings next) {
+    private void applyLevels(LogSettings next) {
         configured.forEach(logger -> logger.setLevel(null));
         configured.clear();
         Level quiet =
@@ -91,11 +91,11 @@ public final class AgentLog implements AutoCloseable {
                     line.setLevel(LogLevel.CRITICAL.level());
                     return true;
                 });
-        next.loggers().forEach((name, level) -> level(ourName(name), level.level()));
+        next.loggers().forEach((name, level) -> level(loggerName(name), level.level()));
     }
 
     /// Maps the name of a Patroni module to the equivalent logger. Other names are unchanged.
-    private static String ourName(String name) {
+    private static String loggerName(String name) {
         return switch (name) {
             case "patroni" -> OURS;
             case "patroni.ha" -> OURS + ".ha";

@@ -27,7 +27,7 @@ final class HeartbeatFilter {
     }
 
     /// Returns the records to write when this record arrives.
-    List<LogRecord> passes(LogRecord entry) {
+    List<LogRecord> recordsToWrite(LogRecord entry) {
         if (!debug && is(LogLine.LOCK_OWNER, entry) && held.size() < THREADS_MAX) {
             LogRecord before = held.put(entry.getLongThreadID(), entry);
             return before == null ? List.of() : List.of(before);

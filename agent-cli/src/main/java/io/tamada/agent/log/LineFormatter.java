@@ -29,7 +29,7 @@ final class LineFormatter extends Formatter {
     public String format(LogRecord entry) {
         String text = (settings.json() ? json(entry) : plain(entry)) + "\n";
         return settings.directory() == null
-                ? SystemdJournal.STDERR.marked(entry.getLevel(), text)
+                ? SystemdJournal.STDERR.withPriority(entry.getLevel(), text)
                 : text;
     }
 
@@ -59,7 +59,7 @@ final class LineFormatter extends Formatter {
     }
 
     private boolean withStack() {
-        return settings.traces() != LogLevel.DEBUG || settings.level() == LogLevel.DEBUG;
+        return settings.tracebackLevel() != LogLevel.DEBUG || settings.level() == LogLevel.DEBUG;
     }
 
     private String detail(Throwable thrown) {

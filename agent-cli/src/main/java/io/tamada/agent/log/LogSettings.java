@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// The parsed `log` section.
 ///
 /// @param json whether to write one JSON object per line instead of text
-/// @param traces the level at which stack traces are written: DEBUG means only if `level` is DEBUG
+/// @param tracebackLevel the level at which stack traces are written: DEBUG means only if `level` is DEBUG
 /// @param format the line pattern
 /// @param fields for JSON lines, the output name of each field
 /// @param dateFormat a strftime pattern; null for the default format with milliseconds
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record LogSettings(
         boolean json,
         LogLevel level,
-        LogLevel traces,
+        LogLevel tracebackLevel,
         String format,
         Map<String, String> fields,
         @Nullable String dateFormat,
@@ -47,11 +47,11 @@ public record LogSettings(
     }
 
     /// Returns a copy with another directory.
-    LogSettings in(Path other) {
+    LogSettings withDirectory(Path other) {
         return new LogSettings(
                 json,
                 level,
-                traces,
+                tracebackLevel,
                 format,
                 fields,
                 dateFormat,

@@ -23,25 +23,25 @@ final class QueueHandler extends Handler {
     private final AtomicLong lost = new AtomicLong();
     private final AtomicLong lostTotal = new AtomicLong();
     private final Thread writer;
-    private volatile Writing writing;
+    private volatile LogOutput writing;
     private volatile boolean closed;
 
     /// The sink, formatter and filter, which are replaced together.
-    private record Writing(LogSink sink, LineFormatter formatter, HeartbeatFilter filter) {}
+    private record LogOutput(LogSink sink, LineFormatter formatter, HeartbeatFilter filter) {}
 
     QueueHandler(int capacity, LogSink sink, LineFormatter formatter, HeartbeatFilter filter) {
         this.capacity = capacity;
-        writing = new Writing(sink, formatter, filter);
+        writing = new LogOutput(sink, formatter, filter);
         writer = PlatformThreads.start("log-writer", this::writeAll);
     }
 
     /// Replaces the output. The old sink is closed after the writer has stopped using it.
     void use(LogSink sink, LineFormatter formatter, HeartbeatFilter filter) {
-        writing = new Writing(sink, formatter, filter);
+        writing = new LogOutput(sink, formatter, filter);
     }
 
     /// Sets the queue capacity. Records that are already queued are not dropped.
-    void hold(int records) {
+    void setCapacity(int records) {
         capacity = records;
     }
 
@@ -62,12 +62,12 @@ final class QueueHandler extends Handler {
     }
 
     private void writeAll() {
-        Writing last = writing;
+        LogOutput last = writing;
         boolean interrupted = false;
         while (!interrupted || !queue.isEmpty()) {
             try {
                 LogRecord entry = interrupted ? queue.poll() : queue.take();
-                Writing now = writing;
+                LogOutput now = writing;
                 if (!now.sink().equals(last.sink())) {
                     last.sink().close();
                 }
@@ -82,7 +82,7 @@ final class QueueHandler extends Handler {
         last.sink().close();
     }
 
-    private void write(Writing now, LogRecord entry) {
+    private void write(LogOutput now, LogRecord entry) {
         try {
             long dropped = lost.getAndSet(0);
             if (dropped > 0) {
@@ -93,7 +93,7 @@ final class QueueHandler extends Handler {
                 notice.setLoggerName(QueueHandler.class.getName());
                 now.sink().write(now.formatter().format(notice));
             }
-            for (LogRecord each : now.filter().passes(entry)) {
+            for (LogRecord each : now.filter().recordsToWrite(entry)) {
                 now.sink().write(now.formatter().format(each));
             }
             if (queue.isEmpty()) {

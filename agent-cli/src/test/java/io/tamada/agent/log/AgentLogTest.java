@@ -41,7 +41,7 @@ class AgentLogTest {
     }
 
     @Test
-    void ourLinesAreWrittenFromTheConfiguredLevelOnAndLibrariesAreQuiet() throws IOException {
+    void the_configured_level_applies_to_tamada_and_not_to_libraries() throws IOException {
         AgentLog log = start(Map.of("loggers", Map.of("com.example.loud", "DEBUG")));
         for (String name : new String[] {"io.tamada.x", "com.example.quiet", "com.example.loud"}) {
             System.Logger logger = System.getLogger(name);
@@ -62,7 +62,7 @@ class AgentLogTest {
     }
 
     @Test
-    void nettyWarnsAboutAMissingMacAddressOnlyIfItsLoggerIsConfigured() throws IOException {
+    void netty_warns_about_a_missing_mac_address_only_if_its_logger_is_configured() throws IOException {
         String plain = "io.netty.util.internal.MacAddressUtil";
         String shaded = "io.grpc.netty.shaded." + plain;
         AgentLog log = start(Map.of());
@@ -81,7 +81,7 @@ class AgentLogTest {
     }
 
     @Test
-    void heartbeatsWithARuleIdAreRecognized() throws IOException {
+    void heartbeats_with_a_rule_id_are_recognized() throws IOException {
         AgentLog log = start(Map.of("deduplicate_heartbeat_logs", true));
         System.Logger logger = System.getLogger("io.tamada.x");
         String leads = "no action. I am (a), the leader with the lock";
@@ -97,7 +97,7 @@ class AgentLogTest {
     }
 
     @Test
-    void aChangedLevelTakesEffect() throws IOException {
+    void a_changed_level_takes_effect() throws IOException {
         AgentLog log = start(Map.of());
         System.Logger logger = System.getLogger("io.tamada.x");
         logger.log(System.Logger.Level.DEBUG, "before");
@@ -111,7 +111,7 @@ class AgentLogTest {
     }
 
     @Test
-    void filesAreRotated() throws IOException {
+    void files_are_rotated() throws IOException {
         AgentLog log =
                 start(
                         Map.of(
@@ -138,7 +138,7 @@ class AgentLogTest {
     }
 
     @Test
-    void theLockOwnerIsToldOnlyBesideNews() throws IOException {
+    void the_lock_owner_line_is_omitted_before_a_no_action_line() throws IOException {
         AgentLog log = start(Map.of("deduplicate_heartbeat_logs", true));
         System.Logger logger = System.getLogger("io.tamada.x");
         String idle = "no action. I am (a), the leader with the lock [rule=leads]";
@@ -158,7 +158,7 @@ class AgentLogTest {
     }
 
     @Test
-    void loggersTakePatronisNamesAndPythonsLevels() throws IOException {
+    void loggers_take_patronis_names_and_pythons_levels() throws IOException {
         Map<String, Object> loggers =
                 Map.of(
                         "patroni.postgresql",

@@ -33,7 +33,7 @@ class LineFormatterTest {
     }
 
     @Test
-    void theStandardLine() {
+    void the_standard_line() {
         assertThat(line(Map.of(), entry(Level.WARNING, "text")))
                 .isEqualTo("2026-01-31 12:34:56,789 WARNING: text\n");
         assertThat(line(Map.of(), entry(Level.SEVERE, "text"))).contains(" ERROR: ");
@@ -43,7 +43,7 @@ class LineFormatterTest {
     }
 
     @Test
-    void fieldsInPythonsNotation() {
+    void the_format_accepts_fields_in_python_notation() {
         String format = "%(asctime)s %(levelname)-8s [%(name)s] 100%% %(lineno)03d %(message)s";
 
         assertThat(line(Map.of("format", format), entry(Level.INFO, "text")))
@@ -51,13 +51,13 @@ class LineFormatterTest {
     }
 
     @Test
-    void timesInStrftimesNotation() {
+    void the_date_format_accepts_strftime_notation() {
         assertThat(line(Map.of("dateformat", "%d.%m.%Y %H:%M:%S"), entry(Level.INFO, "text")))
                 .isEqualTo("31.01.2026 12:34:56 INFO: text\n");
     }
 
     @Test
-    void jsonWithRenamedAndFixedFields() {
+    void json_lines_have_renamed_and_static_fields() {
         Map<String, Object> settings =
                 Map.of(
                         "type", "json",
@@ -70,7 +70,7 @@ class LineFormatterTest {
     }
 
     @Test
-    void exceptionsWithOrWithoutTheirStack() {
+    void the_traceback_level_decides_whether_a_stack_trace_is_written() {
         LogRecord entry = entry(Level.SEVERE, "failed");
         entry.setThrown(new IllegalStateException("because"));
 
@@ -85,7 +85,7 @@ class LineFormatterTest {
     }
 
     @Test
-    void secretsAreMasked() {
+    void secrets_are_masked() {
         assertThat(
                         line(
                                 Map.of(),
@@ -96,7 +96,7 @@ class LineFormatterTest {
     }
 
     @Test
-    void aMessageAboutAPasswordSettingStaysReadable() {
+    void a_message_about_a_password_setting_stays_readable() {
         assertThat(
                         line(
                                 Map.of(),

@@ -65,7 +65,7 @@ class QueueHandlerTest {
     }
 
     @Test
-    void whatDoesNotFitIsDroppedCountedAndToldOf() throws InterruptedException {
+    void a_full_queue_drops_records_and_logs_their_number() throws InterruptedException {
         QueueHandler handler = handler(3);
         publish(handler, 5);
 
@@ -84,13 +84,13 @@ class QueueHandlerTest {
     }
 
     @Test
-    void moreOrFewerMayWaitAfterAReload() throws InterruptedException {
+    void a_reload_changes_the_queue_capacity() throws InterruptedException {
         QueueHandler handler = handler(1);
         publish(handler, 2);
-        handler.hold(4);
+        handler.setCapacity(4);
         publish(handler, 4);
         assertThat(handler.size()).isEqualTo(4);
-        handler.hold(2);
+        handler.setCapacity(2);
         publish(handler, 1);
 
         assertThat(handler.size()).isEqualTo(4);

@@ -86,16 +86,16 @@ public final class AgentSurvey {
     private GroupView assemble(List<MemberStatus> members, ClusterSettings dynamic) {
         ClusterView.Builder view = ClusterView.builder();
         List<MemberReport> reports = MemberFacts.concurrently(members, this::report);
-        boolean led = reports.stream().anyMatch(AgentSurvey::leads);
+        boolean hasLeader = reports.stream().anyMatch(AgentSurvey::isRunningLeader);
         for (int i = 0; i < members.size(); i++) {
             MemberStatus listed = members.get(i);
             MemberReport report = reports.get(i);
             MemberStatus reported = report.update(listed);
             view.member(
-                    !led && listed.role().equals(GroupView.LAST_LEADER)
+                    !hasLeader && listed.role().equals(GroupView.LAST_LEADER)
                             ? reported.toBuilder().role(GroupView.LAST_LEADER).build()
                             : reported);
-            if (leads(report)) {
+            if (isRunningLeader(report)) {
                 view.leader(listed.name());
             }
             String id = MemberIdentity.of(report).systemId();
@@ -114,7 +114,7 @@ public final class AgentSurvey {
                 : MemberReport.unreachable("it has not responded");
     }
 
-    private static boolean leads(MemberReport report) {
+    private static boolean isRunningLeader(MemberReport report) {
         return report.state().equals(PostgresState.RUNNING.text())
                 && (report.has(MemberRole.PRIMARY) || report.has(MemberRole.STANDBY_LEADER));
     }

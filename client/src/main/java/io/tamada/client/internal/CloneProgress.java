@@ -19,24 +19,24 @@ import org.jspecify.annotations.Nullable;
 /// has been restarted since the request, the result is inferred from the states that were seen.
 final class CloneProgress {
 
-    private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
+    private static final Duration UNREACHABLE_TIMEOUT = Duration.ofMinutes(1);
 
     /// If there is no operation ID, a member that still appears to be running may not have begun
     /// yet. After this time, its clone is assumed to have ended unobserved.
-    private static final Duration START_MAX = Duration.ofSeconds(10);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
     /// The responses of the member to one poll.
     ///
     /// @param operation the response to `GET /operations/ID`; null if it was not requested
     /// @param status the member's status, read after the operation
-    record Answer(@Nullable RestReply operation, MemberReport status) {}
+    record ClonePoll(@Nullable RestReply operation, MemberReport status) {}
 
     private final ClusterAccess access;
     private final MemberStatus member;
-    private final Deadline startDue;
+    private final Deadline startDeadline;
 
     /// When the wait for an unreachable member ends; null while the member responds.
-    private @Nullable Deadline answerDue;
+    private @Nullable Deadline responseDeadline;
 
     /// The operation ID; null if there is none, or once the result has been received.
     private @Nullable Long operation;
@@ -55,7 +55,7 @@ final class CloneProgress {
         this.access = access;
         this.member = member;
         this.operation = operation;
-        startDue = Deadline.after(access.time(), START_MAX);
+        startDeadline = Deadline.after(access.time(), START_TIMEOUT);
     }
 
     MemberStatus member() {
@@ -67,17 +67,17 @@ final class CloneProgress {
         return member.name() + ": " + work;
     }
 
-    Answer ask() {
-        return new Answer(
+    ClonePoll poll() {
+        return new ClonePoll(
                 operation == null ? null : access.api().get(member, "operations/" + operation),
                 access.api().get(member, "patroni").report());
     }
 
     /// Processes one poll, and returns the result; null while the reinitialization is in progress.
-    @Nullable OperationResult update(Answer answer) {
+    @Nullable OperationResult update(ClonePoll answer) {
         MemberReport status = answer.status();
         work = Objects.requireNonNullElse(status.work(), status.state());
-        boolean silent = status.problem() != null;
+        boolean isUnreachable = status.problem() != null;
         if (answer.operation() instanceof RestReply.Answered reply && reply.status() == 200) {
             Map<String, @Nullable Object> tracked = reply.report().document();
             if (tracked.get("status") instanceof Long code) {
@@ -94,16 +94,16 @@ final class CloneProgress {
             interrupted = true;
             begun = true;
         } else {
-            silent |= answer.operation() != null;
+            isUnreachable |= answer.operation() != null;
         }
-        if (silent) {
+        if (isUnreachable) {
             interrupted = true;
-            if (answerDue == null) {
-                answerDue = Deadline.after(access.time(), SILENCE_MAX);
+            if (responseDeadline == null) {
+                responseDeadline = Deadline.after(access.time(), UNREACHABLE_TIMEOUT);
             }
-            return answerDue.hasPassed() ? unknown("its agent does not respond") : null;
+            return responseDeadline.hasPassed() ? unknown("its agent does not respond") : null;
         }
-        answerDue = null;
+        responseDeadline = null;
         if (!status.state().equals(PostgresState.RUNNING.text())) {
             begun = true;
             interrupted &= !status.state().equals(PostgresState.CREATING_REPLICA.text());
@@ -112,7 +112,7 @@ final class CloneProgress {
         if (cloned) {
             return completed();
         }
-        return operation == null && (begun || startDue.hasPassed()) ? inferred(status) : null;
+        return operation == null && (begun || startDeadline.hasPassed()) ? inferred(status) : null;
     }
 
     /// Infers the result for a member that is running again. That state alone is no proof of

@@ -15,7 +15,7 @@ import io.tamada.ha.time.TimeSource;
 import io.tamada.operations.health.HealthFacts;
 import io.tamada.operations.plan.Consequence;
 import io.tamada.operations.plan.internal.Plan;
-import io.tamada.operations.plan.internal.Survey;
+import io.tamada.operations.plan.internal.MemberSurvey;
 import io.tamada.operations.protocol.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ public record ClusterAccess(
     ///
     /// @param timeout null for none
     public ClusterAccess limited(@Nullable Duration timeout) {
-        CallLimit limit = new CallLimit(time, timeout);
+        CallTimeout limit = new CallTimeout(time, timeout);
         return new ClusterAccess(
                 new ClusterDcs(dcs, limit), limit.on(api), time, limit.on(sleeper), progress);
     }
@@ -126,7 +126,7 @@ public record ClusterAccess(
                 group.view(),
                 group.settings(),
                 group.fromDcs(),
-                Survey.of(group.view(), asked, members -> reports(members, HealthFacts.FRESH)));
+                MemberSurvey.of(group.view(), asked, members -> reports(members, HealthFacts.FRESH_STATUS_PATH)));
     }
 
     /// Plans an operation on members that may be in different Citus groups. The first refusal is

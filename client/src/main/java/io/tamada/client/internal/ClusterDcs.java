@@ -62,10 +62,10 @@ public final class ClusterDcs implements AutoCloseable {
     private final Map<Integer, DistributedConfigStore> stores;
     private final Map<Integer, ClusterView> lastRead;
     private final AtomicBoolean closed;
-    private final CallLimit limit;
+    private final CallTimeout limit;
 
     /// Whether this call has already found the cluster in the DCS.
-    private volatile boolean found;
+    private volatile boolean clusterFound;
 
     /// @param connections released when this is closed
     public ClusterDcs(
@@ -84,11 +84,11 @@ public final class ClusterDcs implements AutoCloseable {
         stores = new LinkedHashMap<>();
         lastRead = new ConcurrentHashMap<>();
         closed = new AtomicBoolean();
-        limit = new CallLimit(time, null);
+        limit = new CallTimeout(time, null);
     }
 
     /// Creates a view for one call, which shares the connections.
-    ClusterDcs(ClusterDcs shared, CallLimit limit) {
+    ClusterDcs(ClusterDcs shared, CallTimeout limit) {
         name = shared.name;
         group = shared.group;
         settings = shared.settings;
@@ -101,7 +101,7 @@ public final class ClusterDcs implements AutoCloseable {
         this.limit = limit;
     }
 
-    public CallLimit limit() {
+    public CallTimeout limit() {
         return limit;
     }
 
@@ -158,7 +158,7 @@ public final class ClusterDcs implements AutoCloseable {
     ///
     /// @throws ClientException.InvalidRequest if the cluster does not exist
     public void requireCluster() {
-        if (!found && !read().hasKeys() && readAll().stream().noneMatch(GroupView::exists)) {
+        if (!clusterFound && !read().hasKeys() && readAll().stream().noneMatch(GroupView::exists)) {
             throw noSuchCluster();
         }
     }
@@ -203,8 +203,8 @@ public final class ClusterDcs implements AutoCloseable {
     GroupView read(@Nullable Integer number) {
         if (limit.hasPassed()) {
             throw new ClientException.Unavailable(
-                    "Could not read the DCS: " + CallLimit.PASSED,
-                    new IOException(CallLimit.PASSED));
+                    "Could not read the DCS: " + CallTimeout.EXPIRED_MESSAGE,
+                    new IOException(CallTimeout.EXPIRED_MESSAGE));
         }
         try {
             long begun = time.nanos();
@@ -214,7 +214,7 @@ public final class ClusterDcs implements AutoCloseable {
                     lastRead.put(Objects.requireNonNullElse(number, COORDINATOR), view);
                     GroupView seen = GroupView.of(number, view);
                     if (seen.exists()) {
-                        found = true;
+                        clusterFound = true;
                     }
                     yield seen;
                 }
@@ -293,7 +293,7 @@ public final class ClusterDcs implements AutoCloseable {
     private WriteResult change(Write write) {
         if (limit.hasPassed()) {
             throw new ClientException.InvalidRequest(
-                    Reason.TIMED_OUT, "Nothing was written to the DCS: " + CallLimit.PASSED);
+                    Reason.TIMED_OUT, "Nothing was written to the DCS: " + CallTimeout.EXPIRED_MESSAGE);
         }
         try {
             return write.send(deadline());
@@ -367,7 +367,7 @@ public final class ClusterDcs implements AutoCloseable {
     /// the first request loads about five times as much code, and on an overloaded host that alone
     /// would use up the timeout.
     static Deadline deadline(
-            ClientSettings settings, TimeSource time, CallLimit limit, long openingNanos) {
+            ClientSettings settings, TimeSource time, CallTimeout limit, long openingNanos) {
         Duration loading = Duration.ofNanos(Math.min(10 * openingNanos, LOADING_MAX.toNanos()));
         return Deadline.after(
                 time,

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param standby the new `standby_cluster` section; null to delete it, which promotes the cluster
 public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Object> standby) {
 
-    public static final String IN_THAT_STATE = "Cluster is already in the required state";
+    public static final String ALREADY_IN_STATE = "Cluster is already in the required state";
 
     private static final Duration POLL = Duration.ofSeconds(1);
 
@@ -78,10 +78,10 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
         if (hasTargetRole(leader)) {
             if (view.settings().isStandbyCluster() != isDemotion()) {
                 // The opposite change has been requested, and is in progress.
-                throw new InvalidRequest(Reason.BUSY, IN_THAT_STATE);
+                throw new InvalidRequest(Reason.BUSY, ALREADY_IN_STATE);
             }
             if (!hasSameSource(view)) {
-                throw new InvalidRequest(Reason.INVALID_STATE, IN_THAT_STATE);
+                throw new InvalidRequest(Reason.INVALID_STATE, ALREADY_IN_STATE);
             }
             return leader;
         }
@@ -119,7 +119,7 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
     /// @param sent the result of the request. If an earlier call has already made the change, a
     ///   failure of that change is reported again
     public OperationResult await(MemberName previousLeader, OperationResult sent) {
-        Course course = new Course(previousLeader, sent);
+        RoleChangeWatch course = new RoleChangeWatch(previousLeader, sent);
         boolean _ = access.await("Waiting for the " + noun(), WAIT_MAX, POLL, course::hasEnded);
         return course.end != null
                 ? course.end
@@ -131,15 +131,15 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
     }
 
     /// Follows the role change in the DCS, and reports its progress.
-    private final class Course {
+    private final class RoleChangeWatch {
         private final MemberName previousLeader;
         private final OperationResult sent;
         private final boolean repeated;
         private String shown = "";
-        private @Nullable Deadline handoverDue;
+        private @Nullable Deadline handoverDeadline;
         private @Nullable OperationResult end;
 
-        Course(MemberName previousLeader, OperationResult sent) {
+        RoleChangeWatch(MemberName previousLeader, OperationResult sent) {
             this.previousLeader = previousLeader;
             this.sent = sent;
             repeated = sent.changed() == Changed.NO;
@@ -155,7 +155,7 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
                     || !leader.isRunning()
                     || previous == null
                     || !previous.isRunning()) {
-                handoverDue = null;
+                handoverDeadline = null;
                 return false;
             }
             var config = view.view().config();
@@ -163,7 +163,7 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
                     isDemotion()
                             && config != null
                             && StandbyCluster.handoverFrom(config.value()) != null;
-            end = handsOver ? overdue(leader) : ended(view, previous);
+            end = handsOver ? failureIfHandoverOverdue(leader) : ended(view, previous);
             return end != null;
         }
 
@@ -176,11 +176,11 @@ public record ClusterRoleChange(ClusterAccess access, @Nullable Map<String, Obje
 
         /// Returns a failure if the other site has not confirmed the last WAL in time; null until
         /// then.
-        private @Nullable OperationResult overdue(MemberStatus leader) {
-            if (handoverDue == null) {
-                handoverDue = Deadline.after(access.time(), HANDOVER_MAX);
+        private @Nullable OperationResult failureIfHandoverOverdue(MemberStatus leader) {
+            if (handoverDeadline == null) {
+                handoverDeadline = Deadline.after(access.time(), HANDOVER_MAX);
             }
-            if (!handoverDue.hasPassed()) {
+            if (!handoverDeadline.hasPassed()) {
                 return null;
             }
             return Results.failed(

@@ -39,35 +39,35 @@ final class ConfigProgress {
     /// Members that do not report the applied configuration get at least `loop_wait` plus this
     /// time, however often they have read the DCS. Patroni also reads the DCS for `GET /cluster`,
     /// and earlier releases try a configuration in the background.
-    private static final Duration APPLYING = Duration.ofSeconds(5);
+    private static final Duration APPLY_TIME = Duration.ofSeconds(5);
 
     /// The result of polling a member once.
-    sealed interface Answer {}
+    sealed interface ConfigPoll {}
 
-    private record Silent(String problem) implements Answer {}
+    private record MemberUnreachable(String problem) implements ConfigPoll {}
 
-    private record Reported(ConfigDocument live) implements Answer {}
+    private record LiveStatus(ConfigDocument live) implements ConfigPoll {}
 
     /// The status of a member that does not report which configuration it has applied.
     ///
     /// @param config the dynamic configuration that it has read; null if it was not requested or
     ///   not returned
-    private record Unreported(MemberReport status, @Nullable ConfigDocument config)
-            implements Answer {}
+    private record LegacyStatus(MemberReport status, @Nullable ConfigDocument config)
+            implements ConfigPoll {}
 
     private final ClusterAccess access;
     private final Set<Object> reads = new HashSet<>();
     private MemberStatus member;
-    private boolean needsProof;
+    private boolean needsConfirmation;
     private boolean ended;
     private @Nullable String doubt;
 
-    /// @param needsProof true to wait until the member confirms the configuration; false to wait
+    /// @param needsConfirmation true to wait until the member confirms the configuration; false to wait
     ///   only if it shows that it has not applied it yet
-    ConfigProgress(ClusterAccess access, MemberStatus member, boolean needsProof) {
+    ConfigProgress(ClusterAccess access, MemberStatus member, boolean needsConfirmation) {
         this.access = access;
         this.member = member;
-        this.needsProof = needsProof;
+        this.needsConfirmation = needsConfirmation;
         ended = !UP.contains(member.state());
     }
 
@@ -89,19 +89,19 @@ final class ConfigProgress {
                         .formatted(member.name());
     }
 
-    Answer ask() {
+    ConfigPoll poll() {
         RestReply live = access.api().get(member, "live");
         if (!(live instanceof RestReply.Answered)) {
-            return new Silent(live.details());
+            return new MemberUnreachable(live.details());
         }
         ConfigDocument document = ConfigDocument.of(live.report().document());
         if (document.at("config", "applied") != null) {
-            return new Reported(document);
+            return new LiveStatus(document);
         }
         MemberReport status = access.api().get(member, "patroni").report();
         return status.problem() != null
-                ? new Silent(status.problem())
-                : new Unreported(status, needsProof ? null : config());
+                ? new MemberUnreachable(status.problem())
+                : new LegacyStatus(status, needsConfirmation ? null : config());
     }
 
     private @Nullable ConfigDocument config() {
@@ -116,43 +116,43 @@ final class ConfigProgress {
     ///
     /// @param group the state of the DCS, read after the poll
     /// @param waited the time since the wait began
-    void update(Answer answer, GroupView group, Duration waited) {
+    void update(ConfigPoll answer, GroupView group, Duration waited) {
         member = Objects.requireNonNullElse(group.view().member(member.name()), member);
         ended =
                 !UP.contains(member.state())
                         || switch (answer) {
-                            case Silent(String problem) -> {
+                            case MemberUnreachable(String problem) -> {
                                 doubt =
-                                        needsProof
+                                        needsConfirmation
                                                 ? "Member %s is unreachable: %s"
                                                         .formatted(member.name(), problem)
                                                 : null;
                                 yield true;
                             }
-                            case Reported(ConfigDocument live) -> isOver(live, group);
-                            case Unreported(MemberReport status, ConfigDocument config) ->
-                                    isOver(status, config, group, waited);
+                            case LiveStatus(ConfigDocument live) -> isWaitOver(live, group);
+                            case LegacyStatus(MemberReport status, ConfigDocument config) ->
+                                    isWaitOver(status, config, group, waited);
                         };
-        needsProof = true;
+        needsConfirmation = true;
     }
 
-    private boolean isOver(ConfigDocument live, GroupView group) {
+    private boolean isWaitOver(ConfigDocument live, GroupView group) {
         Versioned<ConfigDocument> stored = group.view().config();
         boolean applied =
                 Boolean.TRUE.equals(live.at("config", "applied"))
                         && (stored == null ? "" : stored.revision().value())
                                 .equals(live.at("config", "revision"))
                         && isPublished(live.at("config", "pending_restart_reason"));
-        if (applied && needsProof) {
+        if (applied && needsConfirmation) {
             Alarm.parse(live.at("alarms")).stream()
                     .filter(alarm -> REJECTIONS.contains(alarm.code()))
                     .forEach(alarm ->
                             access.progress().warning(member.name() + ": " + alarm.text()));
         }
-        return applied || (!needsProof && !isRunning(live.at("state")));
+        return applied || (!needsConfirmation && !isRunning(live.at("state")));
     }
 
-    private boolean isOver(
+    private boolean isWaitOver(
             MemberReport status,
             @Nullable ConfigDocument config,
             GroupView group,
@@ -164,7 +164,7 @@ final class ConfigProgress {
         if (read != null) {
             reads.add(read);
         }
-        if (!needsProof) {
+        if (!needsConfirmation) {
             return !isRunning(status.state())
                     || (published
                             && (config == null || config.equals(group.settings().document())));
@@ -172,7 +172,7 @@ final class ConfigProgress {
         // Old Patroni versions do not report `dcs_last_seen`.
         return published
                 && (read == null || reads.size() >= READS)
-                && waited.compareTo(group.settings().timings().loopWait().plus(APPLYING)) >= 0;
+                && waited.compareTo(group.settings().timings().loopWait().plus(APPLY_TIME)) >= 0;
     }
 
     private boolean isPublished(@Nullable Object reasons) {

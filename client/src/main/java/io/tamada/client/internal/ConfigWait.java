@@ -40,7 +40,7 @@ public final class ConfigWait {
             ClusterAccess access,
             List<GroupView> seen,
             Predicate<MemberStatus> chosen,
-            Predicate<MemberStatus> needsProof) {
+            Predicate<MemberStatus> needsConfirmation) {
         ConfigWait wait = new ConfigWait(access);
         for (GroupView group : seen) {
             wait.groups.add(
@@ -48,7 +48,7 @@ public final class ConfigWait {
                             group,
                             group.members().stream()
                                     .filter(chosen)
-                                    .map(m -> new ConfigProgress(access, m, needsProof.test(m)))
+                                    .map(m -> new ConfigProgress(access, m, needsConfirmation.test(m)))
                                     .toList()));
         }
         Duration loopWait =
@@ -72,8 +72,8 @@ public final class ConfigWait {
                     group.members().stream().filter(m -> !m.hasEnded()).toList();
             if (!open.isEmpty()) {
                 Duration waited = Duration.ofNanos(access.time().nanos() - begun);
-                List<ConfigProgress.Answer> answers =
-                        MemberFacts.concurrently(open, ConfigProgress::ask);
+                List<ConfigProgress.ConfigPoll> answers =
+                        MemberFacts.concurrently(open, ConfigProgress::poll);
                 GroupView now = access.dcs().read(group.seen().group());
                 for (int i = 0; i < open.size(); i++) {
                     open.get(i).update(answers.get(i), now, waited);
@@ -101,7 +101,7 @@ public final class ConfigWait {
                         .filter(Objects::nonNull)
                         .toList();
         return doubts.isEmpty()
-                ? Results.observed("")
+                ? Results.unchanged("")
                 : Results.unknown(Reason.NOT_READY, Changed.NO, String.join("; ", doubts));
     }
 

@@ -33,7 +33,7 @@ public record GroupView(
                         ? view.config().value()
                         : ConfigDocument.EMPTY.with("pause", paused ? true : null);
         if (view.unreadConfig() != null) {
-            config = UnreadConfig.onto(config, view.unreadConfig());
+            config = UnreadConfig.applyTo(config, view.unreadConfig());
         }
         return new GroupView(group, view, ClusterSettings.of(config), true);
     }

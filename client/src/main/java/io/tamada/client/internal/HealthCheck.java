@@ -31,7 +31,7 @@ public final class HealthCheck {
 
     /// A DCS latency above this causes a warning, because many requests must fit into one lease
     /// renewal interval.
-    private static final Duration SLOW_STORE = Duration.ofMillis(250);
+    private static final Duration SLOW_DCS_LATENCY = Duration.ofMillis(250);
 
     /// A response that takes longer than this is too imprecise to measure a member's clock.
     private static final Duration CLOCK_PROBE_MAX = Duration.ofSeconds(1);
@@ -137,7 +137,7 @@ public final class HealthCheck {
 
     private static Verdict latency(Duration latency) {
         String took = "DCS read latency is %d ms".formatted(latency.toMillis());
-        return latency.compareTo(SLOW_STORE) > 0
+        return latency.compareTo(SLOW_DCS_LATENCY) > 0
                 ? Verdict.warning(
                         "store",
                         took + "; a slow DCS can make the leader lease expire",

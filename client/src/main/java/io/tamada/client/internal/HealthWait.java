@@ -16,7 +16,7 @@ public final class HealthWait {
     private static final Duration POLL = Duration.ofMillis(500);
 
     /// The minimum time for the call, so that even a very short wait can check the health once.
-    private static final Duration VERDICT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT_MIN = Duration.ofSeconds(5);
 
     private final ClusterAccess access;
     private String last = "";
@@ -28,7 +28,7 @@ public final class HealthWait {
     /// @param callTimeout the client's timeout; null for none
     public static OperationResult await(
             ClusterAccess shared, Duration limit, @Nullable Duration callTimeout) {
-        Duration own = limit.compareTo(VERDICT) > 0 ? limit : VERDICT;
+        Duration own = limit.compareTo(TIMEOUT_MIN) > 0 ? limit : TIMEOUT_MIN;
         ClusterAccess access =
                 shared.limited(
                         callTimeout != null && callTimeout.compareTo(own) < 0 ? callTimeout : own);
@@ -38,7 +38,7 @@ public final class HealthWait {
                         access.dcs().limit().cap(limit),
                         POLL,
                         wait::isHealthy)
-                ? Results.observed(wait.last)
+                ? Results.unchanged(wait.last)
                 : Results.unknown(Reason.TIMED_OUT, Changed.NO, wait.last);
     }
 

@@ -40,10 +40,10 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
 
     /// The status endpoints. They need no permission, and are always requested at the published
     /// address, to show whether it works.
-    private static final Set<String> STATUS = Set.of("patroni", "health", "live");
+    private static final Set<String> STATUS_PATHS = Set.of("patroni", "health", "live");
 
     /// The endpoints that act on the whole cluster, and that any member can serve.
-    private static final Set<String> CLUSTER_WIDE = Set.of("config", "switchover", "failover");
+    private static final Set<String> CLUSTER_WIDE_PATHS = Set.of("config", "switchover", "failover");
 
     private final RestAccess access;
     private final @Nullable LocalMember local;
@@ -52,12 +52,12 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     private final ProgressListener progress;
     private final TimeSource time;
     private final Duration connectTimeout;
-    private final MemberLines lines;
+    private final MemberHttpClients lines;
     private volatile boolean closed;
 
     /// @param lines not closed with this object, because other clients may share them
     public HttpMemberApi(
-            MemberLines lines,
+            MemberHttpClients lines,
             @Nullable LocalMember local,
             InputNames names,
             ProgressListener progress,
@@ -115,7 +115,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             RestReply reply = call(wanted, member, method, path, body, timeout);
             if (reply.statusOrZero() == 403
                     && path != null
-                    && CLUSTER_WIDE.contains(path)
+                    && CLUSTER_WIDE_PATHS.contains(path)
                     && !wanted.systemId().isEmpty()) {
                 // On an overlay network, the member cannot see that the request comes from another
                 // member's host, and denies it. Send it to the local member instead.
@@ -126,7 +126,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                                 callLocally(anyMember, member, method, path, body, timeout), reply);
             }
             return isFromAnother(reply, wanted)
-                    ? new RestReply.Unreachable(wanted.misdirected())
+                    ? new RestReply.Unreachable(wanted.misdirectedMessage())
                     : reply;
         };
     }
@@ -137,7 +137,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     private static boolean isFromAnother(RestReply reply, MemberIdentity wanted) {
         return reply instanceof RestReply.Answered(int status, String body, _)
                 && (status == MemberIdentity.MISDIRECTED
-                        || MemberIdentity.ofStatus(body).contradicts(wanted.withAnyData()));
+                        || MemberIdentity.ofStatus(body).contradicts(wanted.withoutSystemId()));
     }
 
     private RestReply call(
@@ -159,7 +159,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
                     local != null
                                     && local.publishes(published)
                                     && path != null
-                                    && !STATUS.contains(path)
+                                    && !STATUS_PATHS.contains(path)
                             ? callLocally(recipient, member, method, path, body, timeout)
                             : null;
             if (reply != null) {
@@ -168,7 +168,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             request =
                     request(
                             recipient,
-                            UrlHost.askable(published, connectTimeout),
+                            UrlHost.forHttpClient(published, connectTimeout),
                             method,
                             path,
                             body);
@@ -249,7 +249,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
         } catch (CompletionException e) {
             return switch (e.getCause()) {
                 case NoAnswer failure -> failure.reply;
-                case MemberLogin.Unidentified failure ->
+                case MemberLogin.UnidentifiedServerException failure ->
                         new RestReply.Unreachable(Errors.text(failure));
                 case RuntimeException failure -> throw failure;
                 case null, default -> throw e;
@@ -260,7 +260,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
     /// Returns a blocking transport for [MemberLogin]. The login may send a GET before a command;
     /// if that GET fails, the member is reported as unreachable, because the command has not been
     /// sent.
-    private MemberLogin.Line line(
+    private MemberLogin.RequestSender line(
             HttpLine http, HttpRequest request, MemberStatus member, Duration timeout) {
         return each -> {
             boolean before = !each.method().equals(request.method());
@@ -389,7 +389,7 @@ public final class HttpMemberApi implements MemberApi, AutoCloseable {
             case ConnectException _ -> new RestReply.Unreachable(where + ": connection refused");
             case SSLException e ->
                     new RestReply.Unreachable(
-                            (TlsFailures.isDistrust(e) ? HealthFacts.DISTRUSTED : "")
+                            (TlsFailures.isUntrustedCertificate(e) ? HealthFacts.UNTRUSTED_PREFIX : "")
                                     + "%s: TLS failed (%s); see ctl.cacert, ctl.certfile and %s"
                                             .formatted(where, firstLine(e), names.insecure()));
             case IOException e -> new RestReply.NoResponse("%s: %s".formatted(where, firstLine(e)));

@@ -46,7 +46,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
 
     /// A member responds to the request within twice this time, or twice `loop_wait` if that is
     /// longer.
-    private static final Duration ROUND = Duration.ofSeconds(10);
+    private static final Duration LOOP_WAIT_MIN = Duration.ofSeconds(10);
 
     private static final Duration SLACK = Duration.ofSeconds(30);
     private static final int JOURNAL_ENTRIES = 20;
@@ -65,7 +65,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     /// candidate is.
     ///
     /// @throws InvalidRequest if that member holds the leader key, but may be about to lose it
-    public boolean hasLeader(SwitchoverRequest request) {
+    public boolean isAlreadyFulfilled(SwitchoverRequest request) {
         MemberStatus leader = view.leader();
         String site = site(request);
         if (leader == null
@@ -77,16 +77,16 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         }
         Versioned<FailoverRequest> pending = view.view().failover();
         if (pending != null && !pending.value().isScheduled()) {
-            throw new InvalidRequest(Reason.BUSY, leadsAlready());
+            throw new InvalidRequest(Reason.BUSY, alreadyLeaderMessage());
         }
         MemberRole role =
                 view.settings().isStandbyCluster() ? MemberRole.STANDBY_LEADER : MemberRole.PRIMARY;
         if (!leader.isRunning() || leader.knownRole().orElse(null) != role) {
-            throw new InvalidRequest(Reason.NOT_READY, leadsAlready());
+            throw new InvalidRequest(Reason.NOT_READY, alreadyLeaderMessage());
         }
         // Ask the leader itself, because the keys of a failed host remain until they expire.
-        if (!access.facts(leader).answered()) {
-            throw new InvalidRequest(Reason.UNREACHABLE, leadsAlready() + ", but is unreachable");
+        if (!access.facts(leader).hasResponded()) {
+            throw new InvalidRequest(Reason.UNREACHABLE, alreadyLeaderMessage() + ", but is unreachable");
         }
         return true;
     }
@@ -99,7 +99,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         }
     }
 
-    public String leadsAlready() {
+    public String alreadyLeaderMessage() {
         return "Member %s is already the leader of cluster %s"
                 .formatted(view.leaderName(), access.dcs().name());
     }
@@ -107,7 +107,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     /// Converts the request to the value of the failover key.
     ///
     /// @throws InvalidRequest if there is no leader, or the maximum gap is invalid
-    public FailoverRequest toStore(SwitchoverRequest request) {
+    public FailoverRequest toFailoverRequest(SwitchoverRequest request) {
         MemberName leader = view.leaderName();
         if (leader == null) {
             throw new InvalidRequest(Reason.NO_LEADER, LeaderChangePlan.NO_LEADER.message());
@@ -129,20 +129,20 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
     }
 
     public SwitchoverCheck check(SwitchoverRequest request) {
-        if (hasLeader(request)) {
+        if (isAlreadyFulfilled(request)) {
             return new SwitchoverCheck(
-                    List.of(new Verdict(Verdict.Level.OK, "cluster", leadsAlready(), "")),
+                    List.of(new Verdict(Verdict.Level.OK, "cluster", alreadyLeaderMessage(), "")),
                     String.valueOf(view.leaderName()),
                     Duration.ZERO);
         }
         FailoverRequest now =
-                toStore(new SwitchoverRequest(request.candidate(), null, request.maxGap()));
+                toFailoverRequest(new SwitchoverRequest(request.candidate(), null, request.maxGap()));
         return SwitchoverDryRun.of(access.survey(view, _ -> true), now, access.dcs().readLatency());
     }
 
     /// If the plan is a refusal that Patroni's leader would make, returns it with the status and
     /// text that `patronictl` would get. Returns null for any other plan.
-    public static @Nullable OperationResult relayed(Plan plan) {
+    public static @Nullable OperationResult patroniRefusal(Plan plan) {
         return plan instanceof Plan.Refused(ErrorCode code, String message, var patroni)
                         && patroni != null
                         && patroni.isRelayed()
@@ -234,7 +234,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
         }
         if (!access.await(
                 "Waiting for the new leader",
-                SwitchoverWait.OUTCOME,
+                SwitchoverWait.OUTCOME_TIMEOUT,
                 Duration.ofSeconds(1),
                 () -> watch.hasEnded(access.dcs().read().view()))) {
             return Results.unknown(
@@ -263,7 +263,7 @@ public record LeaderChange(ClusterAccess access, GroupView view) {
 
     private Duration timeout() {
         Duration loopWait = view.settings().timings().loopWait();
-        return (loopWait.compareTo(ROUND) > 0 ? loopWait : ROUND).multipliedBy(2).plus(SLACK);
+        return (loopWait.compareTo(LOOP_WAIT_MIN) > 0 ? loopWait : LOOP_WAIT_MIN).multipliedBy(2).plus(SLACK);
     }
 
     /// Returns why the request was abandoned; empty if that is unknown. The response contains no

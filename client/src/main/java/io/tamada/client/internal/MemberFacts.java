@@ -46,7 +46,7 @@ public record MemberFacts(MemberStatus member, MemberReport report) {
         return member.name().value();
     }
 
-    public boolean answered() {
+    public boolean hasResponded() {
         return report.problem() == null;
     }
 

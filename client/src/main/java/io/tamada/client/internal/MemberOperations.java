@@ -100,12 +100,12 @@ public record MemberOperations(ClusterAccess access) {
     public OperationResult restartInOrder(List<RestartOrder> entries, RestartCall request) {
         OperationResult worst = NOTHING_TO_RESTART;
         // The results so far for the members with pending changes: true if one has restarted.
-        Set<Boolean> tries = new HashSet<>();
+        Set<Boolean> restartedWithChanges = new HashSet<>();
         List<RestartOrder> left = new ArrayList<>(entries);
         while (!left.isEmpty()) {
             RestartOrder entry = left.removeFirst();
             MemberStatus member = entry.member();
-            if (member.isPrimary() && member.isRestartPending() && tries.equals(Set.of(false))) {
+            if (member.isPrimary() && member.isRestartPending() && restartedWithChanges.equals(Set.of(false))) {
                 String skipped =
                         "No standby has restarted with the pending changes. Not restarted: "
                                 + member.name();
@@ -128,7 +128,7 @@ public record MemberOperations(ClusterAccess access) {
             }
             worst = Results.worse(worst, one);
             if (member.isRestartPending()) {
-                tries.add(one.reason() == Reason.OK);
+                restartedWithChanges.add(one.reason() == Reason.OK);
             }
             if (!one.isSuccess() && !left.isEmpty() && mayBeDown(member, one.outcome())) {
                 access.progress()

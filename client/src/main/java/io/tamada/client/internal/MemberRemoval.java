@@ -37,20 +37,20 @@ public final class MemberRemoval {
 
     private final ClusterAccess access;
     private final MemberName name;
-    private final Deadline settling;
+    private final Deadline unreachableDeadline;
     private final Set<String> announced = new LinkedHashSet<>();
     private final Set<String> removedVoters = new LinkedHashSet<>();
     private @Nullable MemberStatus lastKey;
     private Changed changed = Changed.NO;
 
     /// The result if the removal ends now.
-    private OperationResult result = Results.observed("");
+    private OperationResult result = Results.unchanged("");
 
     /// @throws InvalidRequest if no member can have this name
     public MemberRemoval(ClusterAccess access, String name) {
         this.access = access;
         this.name = ClusterAccess.name(name);
-        settling = Deadline.after(access.time(), StoreServerRemoval.UNREACHABLE_TIMEOUT);
+        unreachableDeadline = Deadline.after(access.time(), StoreServerRemoval.UNREACHABLE_TIMEOUT);
     }
 
     /// Checks that the removal is possible. Returns a message if the member has already been
@@ -115,7 +115,7 @@ public final class MemberRemoval {
     /// Takes the next step, and returns whether the removal has ended.
     private boolean advance() {
         try {
-            return take(observe(access.dcs().read()));
+            return takeStep(observe(access.dcs().read()));
         } catch (Unavailable e) {
             result = Results.refused(Reason.DCS_UNAVAILABLE, Errors.text(e));
         } catch (InvalidRequest e) {
@@ -124,7 +124,7 @@ public final class MemberRemoval {
         return false;
     }
 
-    private boolean take(RemovalPlan plan) {
+    private boolean takeStep(RemovalPlan plan) {
         switch (plan.next()) {
             case Refuse(ErrorCode code, String message) -> {
                 result = Results.refused(Refusal.reason(code), message);
@@ -141,13 +141,13 @@ public final class MemberRemoval {
             }
             case Wait wait -> waitFor(wait);
             case RemovalPlan.RemoveVoter(String address) -> {
-                if (sent(access.dcs().removeStoreServer(address))) {
+                if (recordWrite(access.dcs().removeStoreServer(address))) {
                     removedVoters.add(address);
                 }
             }
             // The key also expires by itself, so the client need not be allowed to delete it.
             case RemovalPlan.DeleteKey(MemberName member) -> {
-                if (!sent(access.dcs().deleteMember(member))) {
+                if (!recordWrite(access.dcs().deleteMember(member))) {
                     waitFor(plan.keyExpiry());
                 }
             }
@@ -170,10 +170,10 @@ public final class MemberRemoval {
     /// Records the result of a write.
     ///
     /// @return false if the DCS has refused the write
-    private boolean sent(WriteResult write) {
-        note(
+    private boolean recordWrite(WriteResult write) {
+        recordStep(
                 switch (write) {
-                    case WriteResult.Applied _ -> goesOn();
+                    case WriteResult.Applied _ -> incompleteResult();
                     case WriteResult.Refused(String reason) ->
                             Results.refused(
                                     Reason.DCS_REJECTED, "The DCS rejected the request: " + reason);
@@ -189,21 +189,21 @@ public final class MemberRemoval {
         RestReply reply = release(leader, name.value(), RELEASE_TIMEOUT);
         int status = reply.statusOrZero();
         if (status == 404 || status == 409) {
-            note(Results.refused(Reason.NOT_READY, failure(leader, reply)));
+            recordStep(Results.refused(Reason.NOT_READY, failure(leader, reply)));
             return false;
         }
-        note(status == 200 ? goesOn() : Refusal.of(reply, failure(leader, reply)));
+        recordStep(status == 200 ? incompleteResult() : Refusal.of(reply, failure(leader, reply)));
         return !result.reason().isTransient();
     }
 
-    private OperationResult goesOn() {
+    private OperationResult incompleteResult() {
         return Results.unknown(
                 Reason.TIMED_OUT,
                 Changed.YES,
                 "The removal of " + name + " is not complete; repeat it to continue");
     }
 
-    private void note(OperationResult step) {
+    private void recordStep(OperationResult step) {
         result = Results.after(changed, step);
         changed = result.changed();
     }
@@ -238,7 +238,7 @@ public final class MemberRemoval {
                 embedded ? access.dcs().storeServers() : List.of(),
                 embedded ? access.dcs().serverOwners() : Map.of(),
                 lastKey,
-                settling.hasPassed());
+                unreachableDeadline.hasPassed());
     }
 
     private RestReply status(MemberStatus member) {

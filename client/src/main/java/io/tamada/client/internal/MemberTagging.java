@@ -5,7 +5,7 @@ import io.tamada.client.ClientException.InvalidRequest;
 import io.tamada.client.ClientException.Unavailable;
 import io.tamada.client.OperationResult;
 import io.tamada.client.Reason;
-import io.tamada.client.internal.config.ConfigPast;
+import io.tamada.client.internal.config.ConfigHistoryReader;
 import io.tamada.ha.dcs.DcsEntry;
 import io.tamada.ha.dcs.Precondition;
 import io.tamada.ha.dcs.WriteResult;
@@ -53,7 +53,7 @@ public final class MemberTagging implements TagChange.Cluster {
         return Results.after(
                 result.changed() ? Changed.YES : Changed.NO,
                 error == null
-                        ? Results.observed(result.message())
+                        ? Results.unchanged(result.message())
                         : Refusal.of(error, result.message()));
     }
 
@@ -84,7 +84,7 @@ public final class MemberTagging implements TagChange.Cluster {
 
     @Override
     public WriteResult write(DcsEntry entry, Precondition when) {
-        new ConfigPast(access).mark();
+        new ConfigHistoryReader(access).recordCurrent();
         return access.dcs().write(entry, when);
     }
 

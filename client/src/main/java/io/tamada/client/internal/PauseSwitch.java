@@ -35,8 +35,8 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
         }
         Map<String, @Nullable Object> patch =
                 Collections.singletonMap("pause", on ? Boolean.TRUE : null);
-        String nobody = "Can not find accessible cluster member";
-        OperationResult lost = Results.refused(Reason.UNREACHABLE, nobody);
+        String noMemberMessage = "Can not find accessible cluster member";
+        OperationResult lost = Results.refused(Reason.UNREACHABLE, noMemberMessage);
         OperationResult refused = null;
         for (MemberStatus member : recipients(before)) {
             RestReply reply = access.patchConfig(member, patch);
@@ -64,7 +64,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                             .warning(
                                     "Member %s is not accessible: %s"
                                             .formatted(member.name(), reply.details()));
-                    lost = Results.worse(lost, Refusal.of(reply, nobody));
+                    lost = Results.worse(lost, Refusal.of(reply, noMemberMessage));
                 }
             }
             if (access.dcs().limit().hasPassed()) {
@@ -86,7 +86,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
             if (refused != null) {
                 return refused;
             }
-            throw new InvalidRequest(Reason.UNREACHABLE, nobody);
+            throw new InvalidRequest(Reason.UNREACHABLE, noMemberMessage);
         }
         access.progress().unanswered(lost);
         return lost;
@@ -129,13 +129,13 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                                     .formatted(verb()));
         }
         // The members that have not published the new state, with their latest keys.
-        Map<MemberName, MemberStatus> open = new TreeMap<>();
+        Map<MemberName, MemberStatus> outstanding = new TreeMap<>();
         before.members().stream()
                 .filter(m -> m.apiUrl() != null)
-                .forEach(m -> open.put(m.name(), m));
+                .forEach(m -> outstanding.put(m.name(), m));
         Duration ttl = before.settings().timings().ttl();
         Deadline due = Deadline.after(access.time(), ttl);
-        if (access.await("Waiting for the members", ttl, POLL, () -> haveNoticed(open))) {
+        if (access.await("Waiting for the members", ttl, POLL, () -> haveAllApplied(outstanding))) {
             return sent;
         }
         if (!due.hasPassed()) {
@@ -145,7 +145,7 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                     "Not all members have recognized the pause state yet");
         }
         List<MemberStatus> behind =
-                open.values().stream()
+                outstanding.values().stream()
                         .filter(now -> !now.equals(before.view().member(now.name())))
                         .toList();
         return behind.isEmpty()
@@ -157,16 +157,16 @@ public record PauseSwitch(ClusterAccess access, boolean on) {
                                 .formatted(ClusterAccess.names(behind), ttl.toSeconds()));
     }
 
-    private boolean haveNoticed(Map<MemberName, MemberStatus> open) {
+    private boolean haveAllApplied(Map<MemberName, MemberStatus> outstanding) {
         ClusterView now = access.dcs().read().view();
-        for (MemberName name : List.copyOf(open.keySet())) {
+        for (MemberName name : List.copyOf(outstanding.keySet())) {
             MemberStatus key = now.member(name);
             if (key == null || key.paused() == on) {
-                open.remove(name);
+                outstanding.remove(name);
             } else {
-                open.put(name, key);
+                outstanding.put(name, key);
             }
         }
-        return open.isEmpty();
+        return outstanding.isEmpty();
     }
 }

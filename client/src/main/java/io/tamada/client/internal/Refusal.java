@@ -18,7 +18,7 @@ public final class Refusal {
     /// The texts by which errors without a code are recognized. Patroni and release 0.6.0 send no
     /// code, and the status 503 for all of these. The texts are already released, and so will not
     /// change.
-    private static final List<Map.Entry<String, ErrorCode>> WORDS =
+    private static final List<Map.Entry<String, ErrorCode>> LEGACY_TEXTS =
             List.of(
                     Map.entry("restart failed", ErrorCode.FAILED),
                     Map.entry("status unknown", ErrorCode.RESULT_UNKNOWN),
@@ -57,7 +57,7 @@ public final class Refusal {
                         default -> ErrorCode.NO_CANDIDATE;
                     };
             case 503 ->
-                    WORDS.stream()
+                    LEGACY_TEXTS.stream()
                             .filter(words -> body.contains(words.getKey()))
                             .map(Map.Entry::getValue)
                             .findFirst()

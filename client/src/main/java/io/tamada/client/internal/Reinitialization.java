@@ -22,9 +22,9 @@ public final class Reinitialization {
     private final ClusterAccess access;
 
     /// The clones that have been accepted, and are not known to have ended.
-    private final List<CloneProgress> open = new ArrayList<>();
+    private final List<CloneProgress> runningClones = new ArrayList<>();
 
-    private OperationResult worst = Results.observed("Reinitialize is completed");
+    private OperationResult worst = Results.unchanged("Reinitialize is completed");
 
     public Reinitialization(ClusterAccess access) {
         this.access = access;
@@ -58,7 +58,7 @@ public final class Reinitialization {
             return new MemberOperations(access).failed("reinitialize", member, reply);
         }
         Long operation = reply.report().document().get("operation") instanceof Long id ? id : null;
-        open.add(new CloneProgress(access, member, operation));
+        runningClones.add(new CloneProgress(access, member, operation));
         return Results.accepted("Success: reinitialize for member " + member.name());
     }
 
@@ -67,7 +67,7 @@ public final class Reinitialization {
     /// @return the worst result
     public OperationResult await() {
         announce();
-        return access.await(this::works, WAIT_MAX, POLL, this::haveEnded)
+        return access.await(this::progressText, WAIT_MAX, POLL, this::haveEnded)
                 ? worst
                 : Results.unknown(
                         Reason.TIMED_OUT,
@@ -76,34 +76,34 @@ public final class Reinitialization {
     }
 
     private boolean haveEnded() {
-        List<CloneProgress> asked = List.copyOf(open);
-        List<CloneProgress.Answer> answers = MemberFacts.concurrently(asked, CloneProgress::ask);
+        List<CloneProgress> asked = List.copyOf(runningClones);
+        List<CloneProgress.ClonePoll> answers = MemberFacts.concurrently(asked, CloneProgress::poll);
         for (int i = 0; i < asked.size(); i++) {
             OperationResult end = asked.get(i).update(answers.get(i));
             if (end != null) {
-                open.remove(asked.get(i));
+                runningClones.remove(asked.get(i));
                 access.progress().step(end.message());
                 worst = end.isSuccess() ? worst : end;
             }
         }
-        if (open.size() < asked.size()) {
+        if (runningClones.size() < asked.size()) {
             announce();
         }
-        return open.isEmpty();
+        return runningClones.isEmpty();
     }
 
     private void announce() {
-        if (!open.isEmpty()) {
+        if (!runningClones.isEmpty()) {
             access.progress().step("Waiting for reinitialize to complete on: " + names());
         }
     }
 
     private String names() {
-        return ClusterAccess.names(open.stream().map(CloneProgress::member).toList());
+        return ClusterAccess.names(runningClones.stream().map(CloneProgress::member).toList());
     }
 
-    private String works() {
-        return open.stream().map(CloneProgress::work).collect(Collectors.joining("; "))
+    private String progressText() {
+        return runningClones.stream().map(CloneProgress::work).collect(Collectors.joining("; "))
                 + " (Ctrl-C does not cancel the operation)";
     }
 }

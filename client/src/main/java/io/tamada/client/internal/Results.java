@@ -17,7 +17,7 @@ public final class Results {
     }
 
     /// Returns a success that has changed nothing, such as that of a wait.
-    public static OperationResult observed(String message) {
+    public static OperationResult unchanged(String message) {
         return of(Outcome.DONE, Reason.OK, Changed.NO, message);
     }
 

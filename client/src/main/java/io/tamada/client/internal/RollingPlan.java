@@ -71,7 +71,7 @@ public record RollingPlan(GroupView view, List<MemberStatus> needed) {
                 view.members().stream().anyMatch(m -> !view.isLeader(m) && !m.tags().noFailover());
         List<RestartStep> steps = new ArrayList<>();
         if (!lowers
-                || standbys.stream().map(pending).anyMatch(PendingRestart::beginsWithStandbys)) {
+                || standbys.stream().map(pending).anyMatch(PendingRestart::needsStandbysFirst)) {
             steps.addAll(restarts);
         }
         steps.add(

@@ -34,7 +34,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         GroupView view = access.dcs().read();
         List<MemberStatus> needed = new ArrayList<>();
         for (MemberFacts facts : access.facts(view.members())) {
-            if (!facts.answered()) {
+            if (!facts.hasResponded()) {
                 throw new InvalidRequest(
                         Reason.UNREACHABLE,
                         "Member %s is unreachable: %s"
@@ -115,7 +115,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
     /// earlier steps have changed.
     private OperationResult attempt(RestartStep step) {
         try {
-            return take(step);
+            return takeStep(step);
         } catch (InvalidRequest e) {
             return Results.refused(e);
         } catch (Unavailable e) {
@@ -123,7 +123,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
         }
     }
 
-    private OperationResult take(RestartStep step) {
+    private OperationResult takeStep(RestartStep step) {
         GroupView view = access.dcs().read();
         MemberStatus member = view.view().member(MemberName.of(step.member()));
         if (member == null
@@ -147,7 +147,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
                         Reason.TIMED_OUT,
                         Changed.YES,
                         access.dcs().limit().hasPassed()
-                                ? CallLimit.PASSED
+                                ? CallTimeout.EXPIRED_MESSAGE
                                 : "it did not recover within "
                                         + options.timeout().toSeconds()
                                         + " s");
@@ -186,7 +186,7 @@ public record RollingRestart(ClusterAccess access, RollingRestartOptions options
                         POLL,
                         () -> change.get().check(request).isPossible());
         LeaderChange now = change.get();
-        FailoverRequest switchover = now.toStore(request);
+        FailoverRequest switchover = now.toFailoverRequest(request);
         return now.await(now.send(switchover), switchover);
     }
 

@@ -32,7 +32,7 @@ public final class SharedConnections {
     private final ClientSettings settings;
     private final DcsProvider provider;
     private final DcsConnection.Context context;
-    private final MemberLines members;
+    private final MemberHttpClients members;
     private final Executor workers = PlatformThreads.pool("watch");
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(1, PlatformThreads.factory("watch-timer"));
@@ -51,7 +51,7 @@ public final class SharedConnections {
                         settings.namespace(),
                         settings.timings(),
                         time);
-        members = new MemberLines(settings.restAccess(), CONNECT_TIMEOUT);
+        members = new MemberHttpClients(settings.restAccess(), CONNECT_TIMEOUT);
         timer.setRemoveOnCancelPolicy(true);
     }
 
@@ -84,7 +84,7 @@ public final class SharedConnections {
         }
     }
 
-    public MemberLines members() {
+    public MemberHttpClients members() {
         return members;
     }
 
@@ -114,7 +114,7 @@ public final class SharedConnections {
     /// @param timeout the timeout of the whole call; null for none
     public List<ClusterId> clusters(@Nullable Duration timeout) {
         TimeSource time = context.time();
-        CallLimit limit = new CallLimit(time, timeout);
+        CallTimeout limit = new CallTimeout(time, timeout);
         long begun = time.nanos();
         DcsConnection connection = dcs();
         String what =

@@ -25,7 +25,7 @@ final class SwitchoverDryRun {
     private static final Duration PATRONI_GAP = Duration.ofMillis(2400);
 
     /// The number of sequential DCS writes while there is no leader.
-    private static final int STORE_WRITES = 3;
+    private static final int DCS_WRITES = 3;
 
     /// A typical replication throughput.
     private static final long BYTES_PER_SECOND = 50L << 20;
@@ -69,7 +69,7 @@ final class SwitchoverDryRun {
         boolean tamada = facts.report(Objects.requireNonNull(facts.view().leaderName())).isTamada();
         Duration gap =
                 (tamada ? TAMADA_GAP : PATRONI_GAP)
-                        .plus(dcsLatency.multipliedBy(STORE_WRITES))
+                        .plus(dcsLatency.multipliedBy(DCS_WRITES))
                         .plusMillis(lag * 1000 / BYTES_PER_SECOND);
         return new SwitchoverCheck(found, chosen.name(), gap);
     }

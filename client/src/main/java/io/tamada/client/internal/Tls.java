@@ -62,7 +62,7 @@ final class Tls {
     /// The CA certificates are loaded at the first handshake: loading the platform's takes about
     /// 100 ms, and most clusters use plain HTTP.
     private static TrustManager trust(RestAccess access, boolean hostName) {
-        X509ExtendedTrustManager full = new LateTrust(access.cacert());
+        X509ExtendedTrustManager full = new LazyTrustManager(access.cacert());
         if (access.insecure()) {
             return TlsManagers.lenient(access.certfile() == null ? null : full);
         }
@@ -70,11 +70,11 @@ final class Tls {
     }
 
     /// Full verification, with CA certificates that are loaded at the first handshake.
-    private static final class LateTrust extends X509ExtendedTrustManager {
+    private static final class LazyTrustManager extends X509ExtendedTrustManager {
         private final @Nullable String cacert;
         private volatile @Nullable X509ExtendedTrustManager real;
 
-        LateTrust(@Nullable String cacert) {
+        LazyTrustManager(@Nullable String cacert) {
             this.cacert = cacert;
         }
 

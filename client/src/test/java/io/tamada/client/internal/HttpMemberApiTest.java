@@ -59,7 +59,7 @@ class HttpMemberApiTest {
 
     private static RestReply call(
             String method, RestAccess access, @Nullable String url, Duration timeout) {
-        try (MemberLines lines = new MemberLines(access, LONG);
+        try (MemberHttpClients lines = new MemberHttpClients(access, LONG);
                 HttpMemberApi api =
                         new HttpMemberApi(
                                 lines,
@@ -122,7 +122,7 @@ class HttpMemberApiTest {
     }
 
     @Test
-    void anAnswerMayEndWithItsConnection() throws IOException {
+    void a_response_may_end_by_closing_the_connection() throws IOException {
         try (RawServer server =
                 new RawServer(
                         "HTTP/1.0 503 Service Unavailable\r\nServer: Patroni\r\n\r\npostgres is still starting")) {
@@ -132,14 +132,14 @@ class HttpMemberApiTest {
     }
 
     @Test
-    void aConnectionThatEndsWithoutAnAnswerLeavesTheResultUnknown() throws IOException {
+    void a_connection_that_ends_without_an_answer_leaves_the_result_unknown() throws IOException {
         try (RawServer server = new RawServer("")) {
             assertThat(call(PLAIN, server.url(), LONG)).isInstanceOf(RestReply.NoResponse.class);
         }
     }
 
     @Test
-    void whatDoesNothingIsAskedAgainWhenTheConnectionWasLost() throws IOException {
+    void a_read_is_retried_after_a_lost_connection() throws IOException {
         String well = "HTTP/1.0 200 OK\r\n\r\nwell";
         try (RawServer server = new RawServer("", well)) {
             assertThat(call("GET", PLAIN, server.url(), LONG))
@@ -151,7 +151,7 @@ class HttpMemberApiTest {
     }
 
     @Test
-    void nobodyIsWaitedForWithoutBound() throws IOException {
+    void a_request_without_a_response_times_out() throws IOException {
         try (RawServer server = new RawServer("silence")) {
             assertThat(call(PLAIN, server.url(), Duration.ofSeconds(3)))
                     .isInstanceOfSatisfying(
@@ -168,12 +168,12 @@ class HttpMemberApiTest {
                 "nonsense",
                 "http://a b"
             })
-    void anAddressThatLeadsNowhereIsUnreachable(String url) {
+    void a_member_with_an_unusable_address_is_unreachable(String url) {
         assertThat(call(PLAIN, url, LONG)).isInstanceOf(RestReply.Unreachable.class);
     }
 
     @Test
-    void aMemberWithoutAnAddressIsUnreachable() {
+    void a_member_without_an_address_is_unreachable() {
         assertThat(call(PLAIN, null, LONG))
                 .isEqualTo(new RestReply.Unreachable("pg0 has not published a REST API address"));
     }
@@ -224,7 +224,7 @@ class HttpMemberApiTest {
     }
 
     @Test
-    void theOwnMembersCertificateNeedNotNameItsListenAddress()
+    void the_certificate_of_the_local_member_need_not_name_its_listen_address()
             throws IOException, InterruptedException {
         HttpsServer server = secure(shown(authority.sign("published", "127.0.0.9")), false);
         try {
@@ -242,7 +242,7 @@ class HttpMemberApiTest {
     }
 
     private static RestReply restart(RestAccess access, LocalMember local, String url) {
-        try (MemberLines lines = new MemberLines(access, LONG);
+        try (MemberHttpClients lines = new MemberHttpClients(access, LONG);
                 HttpMemberApi api =
                         new HttpMemberApi(
                                 lines,
@@ -255,7 +255,7 @@ class HttpMemberApiTest {
     }
 
     @Test
-    void certificatesAreVerifiedUnlessToldOtherwise() throws IOException, InterruptedException {
+    void certificates_are_verified_by_default() throws IOException, InterruptedException {
         HttpsServer server = secure(shown(authority.sign("right", "127.0.0.1")), false);
         try {
             RestReply ok = new RestReply.Answered(200, "ok", null);
@@ -269,7 +269,7 @@ class HttpMemberApiTest {
     }
 
     @Test
-    void theHostNameIsComparedUnlessInsecure() throws IOException, InterruptedException {
+    void the_host_name_is_compared_unless_insecure() throws IOException, InterruptedException {
         Certificates.Signed other = authority.sign("other", "127.0.0.2");
         HttpsServer server = secure(shown(other), false);
         String own = other.both().toString();
@@ -288,7 +288,7 @@ class HttpMemberApiTest {
 
     @Test
     @Tag("slow")
-    void clientsShowTheirCertificateWhateverFormItsKeyHas()
+    void the_client_certificate_works_with_every_key_format()
             throws IOException, InterruptedException {
         Certificates.Signed client = authority.signRsa("client", "127.0.0.2");
         HttpsServer server = secure(shown(authority.sign("host", "127.0.0.1")), true);
@@ -318,7 +318,7 @@ class HttpMemberApiTest {
     }
 
     @Test
-    void filesThatCannotBeUsedAreNamed() throws IOException, InterruptedException {
+    void the_error_names_an_unusable_certificate_file() throws IOException, InterruptedException {
         Certificates.Signed client = authority.sign("locked", "127.0.0.2");
         String locked = authority.encryptedKey("locked", "geheim").toString();
         assertThatThrownBy(() -> call(showing("/none", null), "https://127.0.0.1:1", LONG))
@@ -338,7 +338,7 @@ class HttpMemberApiTest {
     }
 
     @Test
-    void aStrangerAtTheListenAddressDoesNotHideTheMember()
+    void the_member_is_reached_although_another_server_has_its_listen_address()
             throws IOException, InterruptedException {
         HttpsServer member = secure(shown(authority.sign("member", "127.0.0.1")), false);
         HttpsServer stranger = secure(shown(authority.sign("stranger", "127.0.0.1")), false);

@@ -30,19 +30,19 @@ class MemberApiTest {
     }
 
     @Test
-    void aSlowStartOfTheClientDoesNotMakeTheMembersUnreachable() {
+    void a_slow_start_of_the_client_does_not_make_the_members_unreachable() {
         assertThat(getAll(List.of(LATE, WELL), List.of(REFUSED, REFUSED)))
                 .containsExactly(WELL, REFUSED);
     }
 
     @Test
-    void silentMembersAreAskedTwiceAtMost() {
+    void members_that_do_not_respond_are_asked_at_most_twice() {
         assertThat(getAll(List.of(LATE, LATE, WELL), List.of(LATE, LATE, WELL)))
                 .containsExactly(LATE, LATE);
     }
 
     @Test
-    void aLostHostCostsOneTimeout() {
+    void a_lost_host_costs_one_timeout() {
         assertThat(getAll(List.of(WELL, WELL), List.of(LATE, WELL))).containsExactly(WELL, LATE);
     }
 }

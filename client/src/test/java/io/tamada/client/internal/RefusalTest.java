@@ -11,7 +11,7 @@ class RefusalTest {
 
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
-    void everyCodeHasAReasonAndOnlyOneIsASuccess(ErrorCode code) {
+    void every_code_has_a_reason_and_only_one_is_a_success(ErrorCode code) {
         OperationResult result = Refusal.of(new RestReply.Answered(503, "", code), "");
 
         assertThat(result.isSuccess()).isEqualTo(code == ErrorCode.NOTHING_TO_DO);

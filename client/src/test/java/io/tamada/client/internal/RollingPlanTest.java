@@ -60,7 +60,7 @@ class RollingPlanTest {
     }
 
     @Test
-    void aRaisedValueGoesToAsynchronousStandbysFirstAndEndsWithOneSwitchover() {
+    void a_raised_value_goes_to_asynchronous_standbys_first_and_ends_with_one_switchover() {
         List<MemberStatus> all = changing("100", "200", "a", "b", "c");
 
         assertThat(plan(true, all, all))
@@ -69,14 +69,14 @@ class RollingPlanTest {
     }
 
     @Test
-    void aLoweredValueGoesToTheLeaderFirst() {
+    void a_lowered_value_goes_to_the_leader_first() {
         List<MemberStatus> all = changing("200", "100", "a", "b");
 
         assertThat(plan(false, all, all)).isEqualTo("RESTART_LEADER a, RESTART_STANDBY b");
     }
 
     @Test
-    void anotherChangeBesideALoweredValueIsTriedOnTheStandbysFirst() {
+    void another_change_beside_a_lowered_value_is_tried_on_the_standbys_first() {
         PendingRestart both =
                 new PendingRestart(
                         Map.of(
@@ -94,7 +94,7 @@ class RollingPlanTest {
     }
 
     @Test
-    void aRestartByNameBeginsWithTheStandbysIfAnythingIsPending() {
+    void a_restart_by_name_begins_with_the_standbys_if_anything_is_pending() {
         PendingRestart memory =
                 new PendingRestart(
                         Map.of("shared_buffers", new PendingRestart.Change("1GB", "9GB")));
@@ -105,7 +105,7 @@ class RollingPlanTest {
     }
 
     @Test
-    void theLastSynchronousStandbyIsNotTakenDown() {
+    void the_last_synchronous_standby_is_not_taken_down() {
         List<MemberStatus> all = changing("100", "200", "a", "b");
 
         assertThatThrownBy(() -> plan(true, all, all))
@@ -113,7 +113,7 @@ class RollingPlanTest {
     }
 
     @Test
-    void aSingleMemberRestartsInPlace() {
+    void a_single_member_restarts_in_place() {
         List<MemberStatus> all = changing("100", "200", "a");
 
         assertThat(plan(false, all, all)).isEqualTo("RESTART_LEADER a");

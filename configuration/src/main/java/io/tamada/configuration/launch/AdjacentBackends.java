@@ -44,7 +44,7 @@ public final class AdjacentBackends {
             List<URL> found = new ArrayList<>();
             Path program = Path.of(classPath).toRealPath();
             Set<String> owners = trustedOwners(program);
-            for (Path jar : beside(program)) {
+            for (Path jar : jarsNextTo(program)) {
                 if (isTrusted(jar, owners)) {
                     found.add(jar.toUri().toURL());
                 } else {
@@ -117,7 +117,7 @@ public final class AdjacentBackends {
     /// Returns the jars in the program's directory that register a backend, except Tamada's
     /// backends of other releases. If the program's libraries are separate jars there, all jars are
     /// returned, because the backends' libraries are among them.
-    static List<Path> beside(Path program) throws IOException {
+    static List<Path> jarsNextTo(Path program) throws IOException {
         Attributes own;
         try (JarFile jar = new JarFile(program.toFile())) {
             own = attributes(jar);

@@ -11,7 +11,7 @@ public final class ProcessName {
     private ProcessName() {}
 
     /// Replaces `java` with the name by which the launcher was started. Linux keeps 15 bytes of it.
-    public static void adopt() {
+    public static void setFromLauncher() {
         String name = System.getProperty("tamada.name");
         if (name != null) {
             try (OutputStream comm = new FileOutputStream("/proc/self/comm")) {

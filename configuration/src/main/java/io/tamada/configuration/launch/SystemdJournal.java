@@ -17,12 +17,12 @@ import java.util.logging.Logger;
 /// @param connected whether the lines go to the journal; otherwise they are not changed
 public record SystemdJournal(boolean connected) {
     /// The instance for the standard error of this process.
-    public static final SystemdJournal STDERR = new SystemdJournal(hasStandardError());
+    public static final SystemdJournal STDERR = new SystemdJournal(isStderrConnected());
 
     /// Whether standard error is connected to the journal. `JOURNAL_STREAM` is compared with the
     /// open file, because processes whose output is redirected inherit the variable too; see
     /// systemd.exec(5).
-    private static boolean hasStandardError() {
+    private static boolean isStderrConnected() {
         String stream = System.getenv("JOURNAL_STREAM");
         if (stream == null) {
             return false;
@@ -36,7 +36,7 @@ public record SystemdJournal(boolean connected) {
         }
     }
 
-    public String marked(Level level, String lines) {
+    public String withPriority(Level level, String lines) {
         return connected
                 ? lines.replaceAll("(?md)^", "<" + priority(level.intValue()) + ">")
                 : lines;
@@ -59,7 +59,7 @@ public record SystemdJournal(boolean connected) {
                         new Formatter() {
                             @Override
                             public String format(LogRecord entry) {
-                                return marked(entry.getLevel(), plain.format(entry));
+                                return withPriority(entry.getLevel(), plain.format(entry));
                             }
                         });
             }

@@ -35,7 +35,7 @@ class AdjacentBackendsTest {
     }
 
     @Test
-    void aSelfContainedProgramGetsOnlyBackends() throws IOException {
+    void a_self_contained_program_gets_only_backends() throws IOException {
         Path program = jar("agent.jar", "a", "Implementation-Version: 2");
         Path own =
                 jar(
@@ -48,11 +48,11 @@ class AdjacentBackendsTest {
         jar("unrelated.jar", "a");
         Files.writeString(folder.resolve("broken.jar"), "no archive");
 
-        assertThat(AdjacentBackends.beside(program)).containsExactly(own, foreign);
+        assertThat(AdjacentBackends.jarsNextTo(program)).containsExactly(own, foreign);
     }
 
     @Test
-    void aJarThatAnotherUserCanChangeIsNotTrusted() throws IOException {
+    void a_jar_that_another_user_can_change_is_not_trusted() throws IOException {
         Path backend = jar("backend.jar", SERVICE);
         Set<String> owners = AdjacentBackends.trustedOwners(jar("agent.jar", "a"));
         Files.setPosixFilePermissions(backend, PosixFilePermissions.fromString("rw-rw-r--"));
@@ -65,11 +65,11 @@ class AdjacentBackendsTest {
     }
 
     @Test
-    void aProgramAmongItsLibrariesGetsThemAll() throws IOException {
+    void a_program_among_its_libraries_gets_them_all() throws IOException {
         Path program = jar("agent.jar", "a", "Class-Path: library.jar");
         Path backend = jar("backend.jar", SERVICE);
         Path library = jar("its-library.jar", "a");
 
-        assertThat(AdjacentBackends.beside(program)).containsExactly(backend, library);
+        assertThat(AdjacentBackends.jarsNextTo(program)).containsExactly(backend, library);
     }
 }

@@ -13,14 +13,14 @@ class BackendJarsTest {
     }
 
     @Test
-    void anApplicationIsToldWhichDependencyToAdd() {
+    void an_application_is_told_which_dependency_to_add() {
         assertThat(advice("etcd3"))
                 .contains("is not installed; add the dependency io.tamada:tamada-dcs-etcd:");
     }
 
     /// The test's resources have the Maven properties of such a backend.
     @Test
-    void aBackendOfAnotherVersionIsNamedWithThatVersion() {
+    void a_backend_of_another_version_is_named_with_that_version() {
         assertThat(advice("exhibitor"))
                 .contains("has version 0.1.0", "io.tamada:tamada-dcs-zookeeper:")
                 .doesNotContain("not installed");

@@ -76,14 +76,14 @@ public final class ChaosWriter implements AutoCloseable {
             try (Connection connection = connector.connect();
                     Statement statement = connection.createStatement()) {
                 while (isReadOnly(statement)) {
-                    saw(Role.STANDBY);
+                    recordRole(Role.STANDBY);
                     if (pause()) {
                         return;
                     }
                 }
                 write(connection);
             } catch (SQLException e) {
-                saw(Role.DOWN);
+                recordRole(Role.DOWN);
             }
         }
     }
@@ -117,7 +117,7 @@ public final class ChaosWriter implements AutoCloseable {
                 // A commit that was cancelled while waiting for a standby returns a warning, and is
                 // not counted as acknowledged.
                 if (insert.getWarnings() == null) {
-                    keep(new Row(id, sent, time.nanos()));
+                    recordRow(new Row(id, sent, time.nanos()));
                 }
                 insert.clearWarnings();
             } while (!pause());
@@ -134,12 +134,12 @@ public final class ChaosWriter implements AutoCloseable {
         }
     }
 
-    private synchronized void keep(Row row) {
+    private synchronized void recordRow(Row row) {
         rows.add(row);
-        saw(Role.WRITABLE);
+        recordRole(Role.WRITABLE);
     }
 
-    private synchronized void saw(Role role) {
+    private synchronized void recordRole(Role role) {
         if (changes.getLast().role() != role) {
             changes.add(new Change(time.nanos(), role));
         }
@@ -167,7 +167,7 @@ public final class ChaosWriter implements AutoCloseable {
         stopped.countDown();
         try {
             thread.join(JOIN_MILLIS);
-            saw(Role.DOWN);
+            recordRole(Role.DOWN);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -89,7 +89,7 @@ final class ChaosCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         String first = cluster;
         if (first != null
                 && !first.equals(ctl.scope())
@@ -167,7 +167,7 @@ final class ChaosCommand extends CtlCommand {
     }
 
     @Override
-    protected int code(Outcome outcome) {
+    protected int exitCodeFor(Outcome outcome) {
         return passed ? ctl.exitCode(outcome) : 1;
     }
 }

@@ -25,7 +25,7 @@ final class ClusterRoleDialogue {
                         ? cluster.prepare().promoteCluster()
                         : cluster.prepare().demoteCluster(source);
         if (CtlCommand.isAlreadyDone(ctl, change)) {
-            ctl.console().line(CtlCommand.required(change.run()).message());
+            ctl.console().line(CtlCommand.requireSuccess(change.run()).message());
             return Outcome.DONE;
         }
         if (ctl.asPatronictl()) {
@@ -35,8 +35,8 @@ final class ClusterRoleDialogue {
         String verb = source == null ? "promote" : "demote";
         String question = Prompt.CLUSTER_ROLE.text(ctl, verb, cluster.scope());
         MemberChoice.confirm(ctl, force, source == null ? "promotion" : "demotion", question);
-        OperationResult _ = CtlCommand.required(change.start());
-        OperationResult result = CtlCommand.followed(change.run());
+        OperationResult _ = CtlCommand.requireSuccess(change.start());
+        OperationResult result = CtlCommand.failIfDcsLost(change.run());
         if (result.outcome() == Outcome.UNKNOWN) {
             ctl.console().printError("Warning: " + result.message());
             return Outcome.UNKNOWN;
@@ -45,6 +45,6 @@ final class ClusterRoleDialogue {
             ctl.console().line(ctl.nowInSeconds() + " cluster is successfully " + verb + "d");
         }
         ctl.showMembers(cluster, List.of(cluster.snapshot()));
-        return CtlCommand.required(result).outcome();
+        return CtlCommand.requireSuccess(result).outcome();
     }
 }

@@ -30,7 +30,7 @@ final class ClustersCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         console().print(format.render(table(ctl.clients().clusters()), "", false, ctl.width()));
         return Outcome.DONE;
     }

@@ -44,7 +44,7 @@ final class CompletionCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         CommandLine root = spec.root().commandLine();
         console()
                 .print(

@@ -60,7 +60,7 @@ final class ConfigureCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         String usual = ctl.host().home().resolve(".config/tamada/tamadactl.yaml").toString();
         Path target = Path.of(chosen(file, "Configuration file", usual));
         String url = chosen(store, "DCS connect url", null);
@@ -70,7 +70,7 @@ final class ConfigureCommand extends CtlCommand {
         if (scope != null) {
             root.put("scope", scope);
         }
-        ConfigDocument document = ctl.withStore(ConfigDocument.of(root), url);
+        ConfigDocument document = ctl.withDcs(ConfigDocument.of(root), url);
         if (Files.exists(target)) {
             MemberChoice.confirm(
                     ctl, force, "configure", "Are you sure you want to replace " + target + "?");

@@ -31,12 +31,12 @@ public abstract class CtlCommand implements Callable<Integer> {
     /// Runs the command.
     ///
     /// @throws CtlError if the command fails
-    protected abstract Outcome act();
+    protected abstract Outcome execute();
 
     @Override
     public final Integer call() {
         try {
-            return code(act());
+            return exitCodeFor(execute());
         } catch (ClientException.InvalidRequest e) {
             return error(Outcome.REFUSED, e.reason(), CtlError.text(e));
         } catch (Confirmation.Outdated e) {
@@ -52,12 +52,12 @@ public abstract class CtlCommand implements Callable<Integer> {
         console().progress("");
         console().printError("Error: " + message);
         return ctl.exitsStrictly() && (outcome == Outcome.UNKNOWN || REJECTIONS.contains(reason))
-                ? code(outcome)
+                ? exitCodeFor(outcome)
                 : 1;
     }
 
     /// Ends the command unless the operation has succeeded.
-    static OperationResult required(OperationResult result) {
+    static OperationResult requireSuccess(OperationResult result) {
         if (!result.isSuccess()) {
             throw new CtlError.Failed(result);
         }
@@ -74,14 +74,14 @@ public abstract class CtlCommand implements Callable<Integer> {
     }
 
     /// Ends the command with an error if the DCS became unavailable while a change was awaited.
-    static OperationResult followed(OperationResult result) {
+    static OperationResult failIfDcsLost(OperationResult result) {
         return result.reason() == Reason.DCS_UNAVAILABLE && result.changed() == Changed.YES
-                ? required(result)
+                ? requireSuccess(result)
                 : result;
     }
 
     /// The exit code. Commands that `patronictl` does not have may override it.
-    protected int code(Outcome outcome) {
+    protected int exitCodeFor(Outcome outcome) {
         return ctl.exitCode(outcome);
     }
 

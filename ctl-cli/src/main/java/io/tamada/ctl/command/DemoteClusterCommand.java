@@ -54,7 +54,7 @@ final class DemoteClusterCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         StandbySource source = new StandbySource(host, port, slot, restoreCommand, applicationName);
         return ClusterRoleDialogue.run(ctl, cluster, source, force);
     }

@@ -51,7 +51,7 @@ final class DoctorCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         ClusterClient target = ctl.observe(cluster, group);
         List<Verdict> checks = new ArrayList<>();
         List<Verdict> totals = new ArrayList<>();
@@ -98,7 +98,7 @@ final class DoctorCommand extends CtlCommand {
     }
 
     @Override
-    protected int code(Outcome outcome) {
+    protected int exitCodeFor(Outcome outcome) {
         return switch (worst) {
             case OK, NOTE -> 0;
             case WARNING -> WARNINGS;

@@ -29,7 +29,7 @@ final class DrainCommand extends TagsCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         return run(names, Operations::drain);
     }
 }

@@ -48,7 +48,7 @@ final class DsnCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         MemberStatus found = OneMember.find(ctl.open(cluster, group), role, member);
         ServerAddress address = found == null ? null : ServerAddress.of(found.connUrl());
         if (address == null) {

@@ -120,7 +120,7 @@ final class EditConfigCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         boolean edits =
                 apply != null || replace != null || !settings.isEmpty() || !parameters.isEmpty();
         requireOneAction(edits);
@@ -149,7 +149,7 @@ final class EditConfigCommand extends CtlCommand {
             }
             OperationResult result = edit.run();
             if (force || result.reason() != Reason.CONFLICT) {
-                return report(required(result));
+                return report(requireSuccess(result));
             }
             // If the stored configuration is unchanged, the conflict is a new finding of the
             // members' checks. Prepare the same edit again, and show it.
@@ -188,8 +188,8 @@ final class EditConfigCommand extends CtlCommand {
     }
 
     @Override
-    protected int code(Outcome outcome) {
-        return check && !outcome.isSuccess() ? 1 : super.code(outcome);
+    protected int exitCodeFor(Outcome outcome) {
+        return check && !outcome.isSuccess() ? 1 : super.exitCodeFor(outcome);
     }
 
     private void requireOneAction(boolean edits) {

@@ -59,7 +59,7 @@ final class FlushCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         return switch (arguments.getLast()) {
             case "restart" -> restarts(addressed());
             case "switchover" -> switchover();
@@ -71,16 +71,16 @@ final class FlushCommand extends CtlCommand {
         };
     }
 
-    private Addressed addressed() {
+    private CommandTarget addressed() {
         List<String> names = arguments.subList(0, arguments.size() - 1);
-        return Addressed.by(
+        return CommandTarget.resolve(
                 ctl,
                 names.isEmpty() ? null : names.getFirst(),
                 names.stream().skip(1).toList(),
                 group);
     }
 
-    private Outcome restarts(Addressed addressed) {
+    private Outcome restarts(CommandTarget addressed) {
         List<String> names = addressed.members();
         MemberChoice choice =
                 MemberChoice.among(ctl, ctl.open(addressed.cluster(), group), role, names);
@@ -108,7 +108,7 @@ final class FlushCommand extends CtlCommand {
             return Outcome.DONE;
         }
         Operation<ClusterSnapshot> cancellation = target.prepare().cancelSwitchover();
-        OperationResult result = required(cancellation.run());
+        OperationResult result = requireSuccess(cancellation.run());
         if (ctl.asPatronictl()
                 && result.reason() == Reason.ALREADY_DONE
                 && !cancellation.isAlreadyDone()) {

@@ -55,7 +55,7 @@ final class HistoryCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         ClusterClient target = ctl.openGroup(cluster, group);
         ClusterSnapshot seen = target.snapshot();
         List<TimelineHistory.Switch> switches =

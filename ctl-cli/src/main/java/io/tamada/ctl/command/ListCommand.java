@@ -67,7 +67,7 @@ final class ListCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         watch.repeat(
                 ctl, () -> show(ctl, clusters, group, timestamp, format.isPretty(), this::text));
         return Outcome.DONE;

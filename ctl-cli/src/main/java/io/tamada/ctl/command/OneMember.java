@@ -28,7 +28,7 @@ final class OneMember {
                         name != null
                                 ? m.name().value().equals(name)
                                 : (role == null ? RoleFilter.LEADER : role).includes(view, m)
-                                        && (view.isLeader(m) || !m.isWithheld());
+                                        && (view.isLeader(m) || !m.isExcludedFromReads());
                 if (wanted) {
                     return m;
                 }

@@ -33,9 +33,9 @@ final class PauseCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         Operation<?> pause = ctl.openGroup(cluster, group).prepare().pause();
         boolean _ = isAlreadyDone(ctl, pause);
-        return report(wait ? followed(pause.run()) : pause.start());
+        return report(wait ? failIfDcsLost(pause.run()) : pause.start());
     }
 }

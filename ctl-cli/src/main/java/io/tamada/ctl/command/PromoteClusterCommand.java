@@ -28,7 +28,7 @@ final class PromoteClusterCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         return ClusterRoleDialogue.run(ctl, cluster, null, force);
     }
 }

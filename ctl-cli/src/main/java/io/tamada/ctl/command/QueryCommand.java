@@ -112,7 +112,7 @@ final class QueryCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         OneMember.check(role, member);
         if (file != null && command != null) {
             throw new CtlError("--file and --command are mutually exclusive options");
@@ -129,7 +129,7 @@ final class QueryCommand extends CtlCommand {
         SqlClient.warmUp();
         ClusterClient target = ctl.observe(cluster, group);
         Outcome[] worst = {Outcome.DONE};
-        watch.repeat(ctl, () -> worst[0] = worst[0].worse(round(target, sql, secret)));
+        watch.repeat(ctl, () -> worst[0] = worst[0].worse(runOnce(target, sql, secret)));
         return worst[0];
     }
 
@@ -154,7 +154,7 @@ final class QueryCommand extends CtlCommand {
         return lastRead;
     }
 
-    private Outcome round(ClusterClient target, String sql, @Nullable String secret) {
+    private Outcome runOnce(ClusterClient target, String sql, @Nullable String secret) {
         MemberStatus found = OneMember.find(read(target), role, member);
         ServerAddress address = found == null ? null : ServerAddress.of(found.connUrl());
         SqlClient client =

@@ -58,8 +58,8 @@ final class ReinitCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
-        Addressed addressed = Addressed.by(ctl, cluster, members, group);
+    protected Outcome execute() {
+        CommandTarget addressed = CommandTarget.resolve(ctl, cluster, members, group);
         cluster = addressed.cluster();
         members = addressed.members();
 

@@ -51,8 +51,8 @@ final class ReloadCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
-        Addressed addressed = Addressed.by(ctl, cluster, members, group);
+    protected Outcome execute() {
+        CommandTarget addressed = CommandTarget.resolve(ctl, cluster, members, group);
         cluster = addressed.cluster();
         members = addressed.members();
 

@@ -53,7 +53,7 @@ final class RemoveCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         ClusterClient target = ctl.open(cluster, group);
         if (target.isCitus() && group == null) {
             throw new CtlError("For Citus clusters the --group must me specified");
@@ -86,6 +86,6 @@ final class RemoveCommand extends CtlCommand {
         // For patronictl, it is no error that there was nothing to remove.
         return result.reason() == Reason.NO_SUCH_CLUSTER && !ctl.exitsStrictly()
                 ? Outcome.DONE
-                : required(result).outcome();
+                : requireSuccess(result).outcome();
     }
 }

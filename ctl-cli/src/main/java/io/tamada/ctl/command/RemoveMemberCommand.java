@@ -39,7 +39,7 @@ final class RemoveMemberCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         String cluster = ctl.clusterName(names.size() > 1 ? names.getFirst() : null);
         String member = names.getLast();
 
@@ -50,6 +50,6 @@ final class RemoveMemberCommand extends CtlCommand {
                         .confirm("Remove " + member + " and drop its replication slots?")) {
             throw new CtlError.Aborted();
         }
-        return report(required(removal.run()));
+        return report(requireSuccess(removal.run()));
     }
 }

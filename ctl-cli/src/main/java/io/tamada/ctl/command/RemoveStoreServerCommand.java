@@ -43,7 +43,7 @@ final class RemoveStoreServerCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         Operation<List<StoreServers.Server>> removal =
                 ctl.observe(cluster, null).prepare().removeStoreServer(server);
         if (!force && !removal.isAlreadyDone()) {
@@ -55,6 +55,6 @@ final class RemoveStoreServerCommand extends CtlCommand {
                 throw new CtlError.Aborted();
             }
         }
-        return report(required(removal.run()));
+        return report(requireSuccess(removal.run()));
     }
 }

@@ -106,8 +106,8 @@ final class RestartCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
-        Addressed addressed = Addressed.by(ctl, cluster, members, group);
+    protected Outcome execute() {
+        CommandTarget addressed = CommandTarget.resolve(ctl, cluster, members, group);
         cluster = addressed.cluster();
         members = addressed.members();
 
@@ -134,7 +134,7 @@ final class RestartCommand extends CtlCommand {
                                                     ctl.host().time().wall(), ctl.host().zone())),
                                     "now");
         }
-        OffsetDateTime at = TimeText.schedule(when == null ? "" : when, ctl.host().zone());
+        OffsetDateTime at = TimeText.parseSchedule(when == null ? "" : when, ctl.host().zone());
         Outcome known = Outcome.DONE;
         if (pending && at == null) {
             OperationResult applied = target.awaitConfig(MemberChoice.sameAs(chosen));
@@ -200,7 +200,7 @@ final class RestartCommand extends CtlCommand {
         }
         ClusterClient target = ctl.openGroup(cluster, group, ctl::timestamp);
         Duration limit =
-                timeout == null ? RollingRestartOptions.NEEDED.timeout() : TimeText.span(timeout);
+                timeout == null ? RollingRestartOptions.NEEDED.timeout() : TimeText.parseDuration(timeout);
 
         ctl.showMembers(target, List.of(target.snapshot()));
         Operation<List<RestartStep>> restart =
@@ -219,7 +219,7 @@ final class RestartCommand extends CtlCommand {
         }
         Confirmation confirmation = new Confirmation(ctl, force, "restart");
         confirmation.ask(restart, "Are you sure you want to take these steps?");
-        return report(required(confirmation.run(restart, true)));
+        return report(requireSuccess(confirmation.run(restart, true)));
     }
 
     private List<MemberStatus> narrowed(List<MemberStatus> chosen, boolean immediate) {

@@ -35,10 +35,10 @@ final class ResumeCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         Operation<?> resume = ctl.openGroup(cluster, group).prepare().resume(this::confirm);
         boolean _ = isAlreadyDone(ctl, resume);
-        return report(wait ? followed(resume.run()) : resume.start());
+        return report(wait ? failIfDcsLost(resume.run()) : resume.start());
     }
 
     /// Scripts written for `patronictl` expect no question.

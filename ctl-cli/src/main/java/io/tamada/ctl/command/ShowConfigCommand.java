@@ -32,7 +32,7 @@ final class ShowConfigCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         ClusterClient target = ctl.openGroup(cluster, group);
         ClusterView view = target.snapshot().view();
         if (view.config() != null || view.unreadConfig() != null) {

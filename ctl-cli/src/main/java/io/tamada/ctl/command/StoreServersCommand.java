@@ -45,7 +45,7 @@ public final class StoreServersCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         console().print(text(ctl.observe(cluster, null).storeServers(), format, ctl.width()));
         return Outcome.DONE;
     }

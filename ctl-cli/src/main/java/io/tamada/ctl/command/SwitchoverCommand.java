@@ -89,11 +89,11 @@ final class SwitchoverCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
-        RoleTransfer.checkTarget(candidate, site);
-        Duration gap = maxGap == null ? null : TimeText.span(maxGap);
-        RoleTransfer transfer =
-                RoleTransfer.begin(ctl, "switchover", cluster, group, force || dryRun);
+    protected Outcome execute() {
+        LeaderChangeDialogue.checkTarget(candidate, site);
+        Duration gap = maxGap == null ? null : TimeText.parseDuration(maxGap);
+        LeaderChangeDialogue transfer =
+                LeaderChangeDialogue.begin(ctl, "switchover", cluster, group, force || dryRun);
         Operations operations = transfer.cluster().prepare();
         MemberName current = transfer.view().leaderName();
         if (current == null) {
@@ -131,7 +131,7 @@ final class SwitchoverCommand extends CtlCommand {
     }
 
     /// Returns a member or a site; null for any member.
-    private @Nullable String target(RoleTransfer transfer) {
+    private @Nullable String target(LeaderChangeDialogue transfer) {
         // A site without candidates is not refused here, because the leader may already be in it.
         String chosen =
                 site != null && transfer.view().candidates(site).isEmpty()
@@ -141,8 +141,8 @@ final class SwitchoverCommand extends CtlCommand {
     }
 
     @Override
-    protected int code(Outcome outcome) {
-        return dryRun && !outcome.isSuccess() ? 1 : super.code(outcome);
+    protected int exitCodeFor(Outcome outcome) {
+        return dryRun && !outcome.isSuccess() ? 1 : super.exitCodeFor(outcome);
     }
 
     private Outcome show(MemberName leader, SwitchoverCheck check) {
@@ -160,7 +160,7 @@ final class SwitchoverCommand extends CtlCommand {
         return Outcome.DONE;
     }
 
-    private void confirmLeader(RoleTransfer transfer, MemberName current) {
+    private void confirmLeader(LeaderChangeDialogue transfer, MemberName current) {
         String given = leader;
         if (given == null) {
             String label =
@@ -189,6 +189,6 @@ final class SwitchoverCommand extends CtlCommand {
                                                             ctl.host().zone())),
                                             "now");
         }
-        return TimeText.schedule(when, ctl.host().zone());
+        return TimeText.parseSchedule(when, ctl.host().zone());
     }
 }

@@ -42,7 +42,7 @@ final class TagCommand extends TagsCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         List<String> names = words.stream().filter(word -> !word.contains("=")).toList();
         Map<String, @Nullable Object> changes = new LinkedHashMap<>();
         unset.forEach(tag -> changes.put(tag, null));

@@ -47,6 +47,6 @@ abstract class TagsCommand extends CtlCommand {
         if (!force && !ctl.dialogue().confirm("Go on?")) {
             throw new CtlError.Aborted();
         }
-        return report(required((force ? operation.force() : operation).run()));
+        return report(requireSuccess((force ? operation.force() : operation).run()));
     }
 }

@@ -34,7 +34,7 @@ final class TopologyCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         watch.repeat(ctl, () -> ListCommand.show(ctl, clusters, group, false, true, this::text));
         return Outcome.DONE;
     }

@@ -37,8 +37,8 @@ final class UndrainCommand extends TagsCommand {
     }
 
     @Override
-    protected Outcome act() {
-        Duration span = TimeText.span(timeout);
+    protected Outcome execute() {
+        Duration span = TimeText.parseDuration(timeout);
         return run(names, (operations, member) -> operations.undrain(member, span));
     }
 }

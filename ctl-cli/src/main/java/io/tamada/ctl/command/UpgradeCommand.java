@@ -94,7 +94,7 @@ final class UpgradeCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         if (Stream.of(binDir != null, status, rollback, finish).filter(given -> given).count()
                 != 1) {
             throw new CtlError("Give exactly one of --bin-dir, --status, --rollback and --finish");
@@ -219,7 +219,7 @@ final class UpgradeCommand extends CtlCommand {
     }
 
     @Override
-    protected int code(Outcome outcome) {
+    protected int exitCodeFor(Outcome outcome) {
         return switch (outcome) {
             case DONE, ACCEPTED -> 0;
             case REFUSED -> 1;

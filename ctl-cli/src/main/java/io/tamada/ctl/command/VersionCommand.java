@@ -42,18 +42,18 @@ final class VersionCommand extends CtlCommand {
     }
 
     /// The version of this build.
-    static String own() {
+    static String toolVersion() {
         String version = VersionCommand.class.getPackage().getImplementationVersion();
         return version == null ? "development" : version;
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         console()
                 .line(
                         ctl.asPatronictl()
                                 ? "patronictl version " + COMPATIBLE
-                                : "tamadactl version " + own());
+                                : "tamadactl version " + toolVersion());
         if (cluster == null) {
             return Outcome.DONE;
         }

@@ -49,7 +49,7 @@ final class WatchCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         ClusterClient target = ctl.observe(cluster, group);
         boolean terminal = console().isTerminal();
         LiveScreen screen = new LiveScreen(ctl.host().zone());
@@ -67,12 +67,12 @@ final class WatchCommand extends CtlCommand {
     }
 
     private void show(ClusterClient target, LiveScreen screen, boolean terminal) {
-        List<String> news;
+        List<String> changeLines;
         try {
             ClusterSnapshot view = target.snapshot();
-            news = screen.see(ctl.host().time().wall(), view, target.reports(view.members()));
+            changeLines = screen.addSample(ctl.host().time().wall(), view, target.reports(view.members()));
         } catch (ClientException e) {
-            news = screen.lost(ctl.host().time().wall(), CtlError.text(e));
+            changeLines = screen.recordOutage(ctl.host().time().wall(), CtlError.text(e));
         }
         if (terminal) {
             String text =
@@ -80,7 +80,7 @@ final class WatchCommand extends CtlCommand {
                             .replace("\n", REST_OF_LINE + "\n");
             console().print(HOME + text + REST_OF_SCREEN);
         } else {
-            news.forEach(console()::line);
+            changeLines.forEach(console()::line);
         }
     }
 }

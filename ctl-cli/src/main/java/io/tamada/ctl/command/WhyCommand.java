@@ -71,7 +71,7 @@ final class WhyCommand extends CtlCommand {
     }
 
     @Override
-    protected Outcome act() {
+    protected Outcome execute() {
         Instant from = listFrom();
         ClusterClient target = ctl.observe(cluster, group);
         List<ClusterSnapshot> groups = ctl.survey(target, true);
@@ -101,7 +101,7 @@ final class WhyCommand extends CtlCommand {
     private @Nullable Instant listFrom() {
         Instant now = ctl.host().time().wall();
         if (since != null) {
-            return now.minus(TimeText.span(since));
+            return now.minus(TimeText.parseDuration(since));
         }
         if (all) {
             return Instant.MIN;
@@ -146,7 +146,7 @@ final class WhyCommand extends CtlCommand {
     private void list(WhyText text, Instant from) {
         Explanation journal = text.journal();
         ZoneId zone = ctl.host().zone();
-        List<String> head = member == null ? text.answer() : Footer.alarms(journal.members());
+        List<String> head = member == null ? text.heading() : Footer.alarms(journal.members());
         head.forEach(console()::line);
         List<RecordedStep> entries = journal.since(from);
         if (entries.isEmpty() && journal.isComplete()) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class LiveScreen {
 
     private static final int SAMPLES_MAX = 60;
-    private static final int NEWS_MAX = 12;
+    private static final int RECENT_CHANGES_MAX = 12;
     private static final String BARS = "▁▂▃▄▅▆▇█";
 
     /// The minimum lag that fills a bar, so that a small lag looks small.
@@ -32,11 +32,11 @@ public final class LiveScreen {
 
     private final ZoneId zone;
     private final Map<String, Deque<Long>> lags = new TreeMap<>();
-    private final Deque<String> news = new ArrayDeque<>();
+    private final Deque<String> recentChanges = new ArrayDeque<>();
     private Map<String, String> before = Map.of();
     private Map<MemberStatus, MemberReport> members = Map.of();
     private @Nullable ClusterSnapshot view;
-    private @Nullable String trouble;
+    private @Nullable String dcsError;
     private Instant at = Instant.EPOCH;
 
     public LiveScreen(ZoneId zone) {
@@ -47,7 +47,7 @@ public final class LiveScreen {
     ///
     /// @param reports in the order of the sample's members
     /// @return one line for each change since the previous sample
-    public List<String> see(Instant now, ClusterSnapshot sample, List<MemberReport> reports) {
+    public List<String> addSample(Instant now, ClusterSnapshot sample, List<MemberReport> reports) {
         at = now;
         view = sample;
         members = new LinkedHashMap<>();
@@ -55,8 +55,8 @@ public final class LiveScreen {
             members.put(sample.members().get(i), reports.get(i));
         }
         List<String> changes = new ArrayList<>();
-        if (trouble != null) {
-            trouble = null;
+        if (dcsError != null) {
+            dcsError = null;
             changes.add("the DCS is reachable again");
         }
         Map<String, String> states = states(sample);
@@ -72,24 +72,24 @@ public final class LiveScreen {
             }
         });
         before = states;
-        sample(sample);
+        recordLags(sample);
         return remember(changes);
     }
 
     /// Records that the DCS is unreachable. The last sample stays on the screen.
-    public List<String> lost(Instant now, String problem) {
+    public List<String> recordOutage(Instant now, String problem) {
         at = now;
-        boolean isNew = trouble == null;
-        trouble = problem;
+        boolean isNew = dcsError == null;
+        dcsError = problem;
         return isNew ? remember(List.of(problem)) : List.of();
     }
 
     private List<String> remember(List<String> changes) {
         List<String> lines =
                 changes.stream().map(c -> TimeText.seconds(at, zone) + "  " + c).toList();
-        lines.forEach(news::addLast);
-        while (news.size() > NEWS_MAX) {
-            news.removeFirst();
+        lines.forEach(recentChanges::addLast);
+        while (recentChanges.size() > RECENT_CHANGES_MAX) {
+            recentChanges.removeFirst();
         }
         return lines;
     }
@@ -113,7 +113,7 @@ public final class LiveScreen {
     }
 
     /// Uses the positions from the REST API, which are more recent than those in the DCS.
-    private void sample(ClusterSnapshot sample) {
+    private void recordLags(ClusterSnapshot sample) {
         MemberReport leader = members.get(sample.leader());
         Lsn end = leader == null ? Lsn.ZERO : leader.position();
         lags.keySet().retainAll(sample.members().stream().map(m -> m.name().value()).toList());
@@ -137,8 +137,8 @@ public final class LiveScreen {
     public String text(ClusterClient cluster, Colors colors, int width) {
         StringBuilder out = new StringBuilder();
         out.append(TimeText.seconds(at, zone)).append("  Press Ctrl-C to exit\n");
-        if (trouble != null) {
-            out.append(colors.red(trouble)).append('\n');
+        if (dcsError != null) {
+            out.append(colors.red(dcsError)).append('\n');
         }
         ClusterSnapshot seen = view;
         if (seen != null) {
@@ -158,7 +158,7 @@ public final class LiveScreen {
             }
         });
         out.append("\nRecent changes\n");
-        news.forEach(line -> out.append("  ").append(line).append('\n'));
+        recentChanges.forEach(line -> out.append("  ").append(line).append('\n'));
         return out.toString();
     }
 

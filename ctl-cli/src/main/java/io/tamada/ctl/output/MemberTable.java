@@ -81,7 +81,7 @@ public record MemberTable(
                                         missingRow(
                                                 view,
                                                 name,
-                                                isAway(verdict, name) ? "drained" : "missing",
+                                                isDrained(verdict, name) ? "drained" : "missing",
                                                 columns.size())));
             }
         }
@@ -134,9 +134,9 @@ public record MemberTable(
                 placed.shownName(),
                 host,
                 title(view.role(m)),
-                isAway(health.get(view), m.name().value())
+                isDrained(health.get(view), m.name().value())
                         ? "drained"
-                        : isUnanswering(view, m) ? "unknown" : view.state(m),
+                        : isUnreachableLeader(view, m) ? "unknown" : view.state(m),
                 m.timeline() == null ? "" : m.timeline().value(),
                 at.received,
                 at.receiveLag,
@@ -148,7 +148,7 @@ public record MemberTable(
                 flowTags && !tags.equals("") ? YamlText.flow(tags) : tags);
     }
 
-    private static boolean isAway(@Nullable ClusterHealth verdict, String member) {
+    private static boolean isDrained(@Nullable ClusterHealth verdict, String member) {
         return verdict != null
                 && verdict.reasons().stream()
                         .anyMatch(r ->
@@ -173,7 +173,7 @@ public record MemberTable(
 
     /// Returns whether the member is a leader that is unreachable although its key says that it is
     /// running. The keys of a failed host remain until they expire.
-    private boolean isUnanswering(ClusterSnapshot view, MemberStatus member) {
+    private boolean isUnreachableLeader(ClusterSnapshot view, MemberStatus member) {
         ClusterHealth verdict = health.get(view);
         return verdict != null
                 && view.isLeader(member)

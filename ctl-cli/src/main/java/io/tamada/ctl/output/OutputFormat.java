@@ -35,7 +35,7 @@ public enum OutputFormat {
     public String render(Table table, String header, boolean withoutEmpty, int width) {
         return switch (this) {
             case PRETTY -> PrettyTable.render(shown(table), header, width);
-            case TSV -> separated(oneLined(table), "\t");
+            case TSV -> separated(withSingleLineCells(table), "\t");
             case JSON -> Json.spaced(table.maps(withoutEmpty)) + "\n";
             case YAML, YML -> YamlText.of(table.maps(withoutEmpty)) + "\n";
         };
@@ -47,7 +47,7 @@ public enum OutputFormat {
     }
 
     /// Keeps each row on one line.
-    private static Table oneLined(Table table) {
+    private static Table withSingleLineCells(Table table) {
         return table.mapped(c -> c instanceof String s ? s.replace("\n", ", ") : c);
     }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Parses and formats timestamps and durations.
 public final class TimeText {
 
-    private static final Pattern AGE = Pattern.compile("(\\d{1,9})\\s*(s|min|m|h|d)?");
+    private static final Pattern DURATION_PATTERN = Pattern.compile("(\\d{1,9})\\s*(s|min|m|h|d)?");
 
     private TimeText() {}
 
@@ -54,15 +54,15 @@ public final class TimeText {
     /// Parses a scheduled time. A time without a zone is in the user's zone.
     ///
     /// @return null for an empty text or `now`
-    public static @Nullable OffsetDateTime schedule(String text, ZoneId zone) {
+    public static @Nullable OffsetDateTime parseSchedule(String text, ZoneId zone) {
         return text.isBlank() || text.strip().equalsIgnoreCase("now")
                 ? null
                 : UserInput.scheduledTime(text, zone);
     }
 
     /// Parses a duration such as `90`, `30min`, `1h` or `2d`; the default unit is seconds.
-    public static Duration span(String text) {
-        Matcher m = AGE.matcher(text.strip());
+    public static Duration parseDuration(String text) {
+        Matcher m = DURATION_PATTERN.matcher(text.strip());
         if (!m.matches()) {
             throw new CtlError(
                     "Invalid duration '%s'; use for example 90s, 30min, 1h or 2d".formatted(text));

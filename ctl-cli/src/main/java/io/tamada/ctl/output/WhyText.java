@@ -35,7 +35,7 @@ public record WhyText(
 
     /// Returns the heading lines: the leader, the last attempt to change it if that was abandoned,
     /// and the health verdict.
-    public List<String> answer() {
+    public List<String> heading() {
 
         MemberName leader = view.leaderName();
         String since =
@@ -63,10 +63,10 @@ public record WhyText(
         return lines;
     }
 
-    /// Returns the summary of the cluster: the [heading lines][#answer], the key decisions, the
+    /// Returns the summary of the cluster: the [heading lines][#heading], the key decisions, the
     /// latest decision of each member, and the recent actions.
     public List<String> cluster() {
-        List<String> lines = answer();
+        List<String> lines = heading();
         section(lines, "Key decisions:", journal.keyDecisions(), REASONS_MAX);
         List<RecordedStep> latest =
                 journal.members().stream().flatMap(m -> journal.latest(m, 1).stream()).toList();

@@ -2,7 +2,7 @@ package io.tamada.ctl.output;
 
 import io.tamada.client.ClientException;
 import io.tamada.configuration.Findings;
-import io.tamada.configuration.PlacedDocument;
+import io.tamada.configuration.LocatedDocument;
 import io.tamada.configuration.YamlReader;
 import io.tamada.configuration.YamlWriter;
 import io.tamada.ha.model.ConfigDocument;
@@ -50,20 +50,20 @@ public final class YamlText {
     public static @Nullable Object parse(String text, String source) {
         Findings findings = new Findings();
         Object value = YamlReader.value(source, text, findings);
-        refuse(findings);
+        requireNoFindings(findings);
         return value;
     }
 
     /// Reads one document that must be a mapping; an empty document is an empty mapping.
     public static ConfigDocument parseMapping(String text, String source) {
         Findings findings = new Findings();
-        PlacedDocument read = YamlReader.mapping(source, text, findings);
-        refuse(findings);
+        LocatedDocument read = YamlReader.mapping(source, text, findings);
+        requireNoFindings(findings);
         return read.document();
     }
 
     /// The result is stored in the DCS, so every finding is an error, even a duplicate key.
-    private static void refuse(Findings findings) {
+    private static void requireNoFindings(Findings findings) {
         if (!findings.all().isEmpty()) {
             throw new ClientException(findings.all().getFirst().toString());
         }

@@ -86,14 +86,14 @@ public record SqlClient(
 
     /// Opens a new connection, which the caller must close.
     public Connection connect(ServerAddress address) throws SQLException {
-        String unmet = environment.beyondDriver(Map.of());
+        String unmet = environment.settingUnsupportedByDriver(Map.of());
         if (unmet != null) {
             throw new SQLException(
                     "the environment sets "
                             + unmet
                             + ", which the JDBC driver cannot enforce; use psql");
         }
-        return ZoneAliases.untilAccepted(
+        return ZoneAliases.connectWithAcceptedZone(
                 () -> DriverManager.getConnection(url(address), properties()));
     }
 

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 public final class ConsoleWriter extends Writer {
 
     private final Consumer<String> target;
-    private final StringBuilder held = new StringBuilder();
+    private final StringBuilder pending = new StringBuilder();
 
     public ConsoleWriter(Consumer<String> target) {
         this.target = target;
@@ -15,14 +15,14 @@ public final class ConsoleWriter extends Writer {
 
     @Override
     public void write(char[] text, int offset, int length) {
-        held.append(text, offset, length);
+        pending.append(text, offset, length);
     }
 
     @Override
     public void flush() {
-        if (!held.isEmpty()) {
-            target.accept(held.toString());
-            held.setLength(0);
+        if (!pending.isEmpty()) {
+            target.accept(pending.toString());
+            pending.setLength(0);
         }
     }
 

@@ -46,15 +46,15 @@ public enum Prompt {
     CLUSTER_ROLE(
             "Are you sure you want to %s cluster %s?", "Are you sure you want to %s %s cluster?");
 
-    private final String own;
-    private final String patronis;
+    private final String tamadactlText;
+    private final String patronictlText;
 
     Prompt(String own, String patronis) {
-        this.own = own;
-        this.patronis = patronis;
+        this.tamadactlText = own;
+        this.patronictlText = patronis;
     }
 
     public String text(Ctl ctl, Object... values) {
-        return (ctl.asPatronictl() ? patronis : own).formatted(values);
+        return (ctl.asPatronictl() ? patronictlText : tamadactlText).formatted(values);
     }
 }

@@ -23,14 +23,14 @@ class ChaosEvidenceTest {
     }
 
     @Test
-    void theGapIsTheLongestTimeWithoutAnAcknowledgedRow() {
+    void the_gap_is_the_longest_time_without_an_acknowledged_row() {
         ChaosEvidence evidence = new ChaosEvidence(List.of(rows(0, 0, 5), rows(1000, 7, 9)));
         assertThat(evidence.gap(0, 9 * SECOND)).isEqualTo(Duration.ofMillis(2100));
         assertThat(evidence.gap(0, 20 * SECOND)).isEqualTo(Duration.ofMillis(11_090));
     }
 
     @Test
-    void aHandOverIsNoOverlapAndTwoPrimariesAre() {
+    void two_primaries_overlap_but_a_switchover_does_not() {
         assertThat(new ChaosEvidence(List.of(rows(0, 0, 5), rows(1000, 5, 9))).overlap())
                 .isEqualTo(Duration.ZERO);
         Duration overlap = new ChaosEvidence(List.of(rows(0, 0, 5), rows(1000, 3, 9))).overlap();
@@ -40,7 +40,7 @@ class ChaosEvidenceTest {
     }
 
     @Test
-    void whatIsNotThereAnyMoreIsLost() {
+    void acknowledged_rows_that_are_missing_are_lost() {
         ChaosEvidence evidence = new ChaosEvidence(List.of(rows(0, 0, 0.3), rows(1000, 1, 1.2)));
         assertThat(evidence.lost(Set.of(0L, 1L, 1000L, 1001L)))
                 .extracting(ChaosWriter.Row::id)
@@ -48,7 +48,7 @@ class ChaosEvidenceTest {
     }
 
     @Test
-    void oneCommitOnASecondServerIsASplitBrain() {
+    void one_commit_on_a_second_server_is_a_split_brain() {
         assertThat(new ChaosEvidence(List.of(rows(0, 0, 5), rows(1000, 3, 3.1))).overlap())
                 .isPositive();
     }

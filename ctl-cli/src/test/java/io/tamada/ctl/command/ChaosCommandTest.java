@@ -2,7 +2,7 @@ package io.tamada.ctl.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.ctl.Bench;
+import io.tamada.ctl.CtlFixture;
 import io.tamada.ctl.Golden;
 import io.tamada.ctl.chaos.ChaosFault;
 import io.tamada.ctl.chaos.ChaosReport;
@@ -21,11 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ChaosCommandTest {
 
     @TempDir Path home;
-    private Bench bench;
+    private CtlFixture bench;
 
     @BeforeEach
     void begin() {
-        bench = new Bench(home).pair();
+        bench = new CtlFixture(home).pair();
     }
 
     @AfterEach
@@ -34,26 +34,26 @@ class ChaosCommandTest {
     }
 
     @Test
-    void onlyTestClustersAreTouched() {
-        Bench.Ran ran = bench.run("chaos batman --force");
+    void only_test_clusters_are_touched() {
+        CtlFixture.CommandRun ran = bench.run("chaos batman --force");
         assertThat(ran.err()).startsWith("Error: batman is not marked as a test cluster.");
         assertThat(ran.code()).isEqualTo(1);
         assertThat(bench.members.requests()).isEmpty();
     }
 
     @Test
-    void itAsksFirst() {
+    void chaos_asks_for_confirmation() {
         bench.key("config", "{\"chaos\":\"allowed\"}");
-        Bench.Ran ran = bench.run("chaos batman switchover", "n");
+        CtlFixture.CommandRun ran = bench.run("chaos batman switchover", "n");
         assertThat(ran.out())
                 .contains("Are you sure you want to inject these faults into batman? [y/N]: ");
         assertThat(ran.err()).isEqualTo("Error: Aborted chaos\n");
     }
 
     @Test
-    void anUnknownFaultIsAnError() {
+    void an_unknown_fault_is_an_error() {
         bench.key("config", "{\"chaos\":\"allowed\"}");
-        Bench.Ran ran = bench.run("chaos batman earthquake");
+        CtlFixture.CommandRun ran = bench.run("chaos batman earthquake");
         assertThat(ran.err())
                 .startsWith(
                         "Error: Unknown fault 'earthquake'; valid faults are switchover, restart,")
@@ -62,7 +62,7 @@ class ChaosCommandTest {
     }
 
     @Test
-    void theReport() {
+    void the_report_shows_each_fault_and_guarantee() {
         List<ChaosRun.Result> results =
                 List.of(
                         new ChaosRun.Result(

@@ -1,6 +1,6 @@
 package io.tamada.dcs.consul;
 
-import io.tamada.dcs.call.ServerCalls.Repeat;
+import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.ha.time.Deadline;
 import java.math.BigInteger;
 import java.net.URI;
@@ -29,15 +29,15 @@ import org.kiwiproject.consul.option.TransactionOptions;
 final class ConsulAgent implements AutoCloseable {
 
     private final Optional<String> datacenter;
-    private final Transport transport;
+    private final ConsulTransport transport;
 
     ConsulAgent(ConsulSettings settings) {
         this.datacenter = Optional.ofNullable(settings.datacenter());
-        this.transport = new Transport(settings);
+        this.transport = new ConsulTransport(settings);
     }
 
-    void use(@Nullable String token) {
-        transport.use(token);
+    void useToken(@Nullable String token) {
+        transport.useToken(token);
     }
 
     URI address() {
@@ -51,38 +51,38 @@ final class ConsulAgent implements AutoCloseable {
     // ---- keys
 
     /// Reads one key. The status is 404 if it does not exist.
-    Answer<List<Value>> key(String path, ConsistencyMode mode, Deadline by)
+    ConsulReply<List<Value>> readKey(String path, ConsistencyMode mode, Deadline by)
             throws InterruptedException {
         QueryOptions options = query().consistencyMode(mode).build();
         return idempotent(
-                Call.of(consul ->
+                ConsulCall.of(consul ->
                         consul.keyValueClient().getValue(path, options).stream().toList()),
                 by);
     }
 
     /// Reads the cluster's keys below a prefix. The status is 404 if there are none.
-    Answer<List<Value>> tree(String prefix, ConsistencyMode mode, Deadline by)
+    ConsulReply<List<Value>> readTree(String prefix, ConsistencyMode mode, Deadline by)
             throws InterruptedException {
         QueryOptions options = query().consistencyMode(mode).build();
         return idempotent(
-                Call.listing(prefix, consul -> consul.keyValueClient().getValues(prefix, options)),
+                ConsulCall.listing(prefix, consul -> consul.keyValueClient().getValues(prefix, options)),
                 by);
     }
 
     /// Lists the names of all keys below a prefix. The status is 404 if there are none.
-    Answer<List<String>> keys(String prefix, ConsistencyMode mode, Deadline by)
+    ConsulReply<List<String>> keys(String prefix, ConsistencyMode mode, Deadline by)
             throws InterruptedException {
         QueryOptions options = query().consistencyMode(mode).build();
-        return idempotent(Call.of(consul -> consul.keyValueClient().getKeys(prefix, options)), by);
+        return idempotent(ConsulCall.of(consul -> consul.keyValueClient().getKeys(prefix, options)), by);
     }
 
     /// Makes one blocking query, which returns after a change beyond `index` or after `wait`.
-    Answer<ConsulResponse<List<Value>>> awaitTree(
+    ConsulReply<ConsulResponse<List<Value>>> awaitTree(
             String prefix, long index, Duration wait, Deadline by) throws InterruptedException {
         QueryOptions options =
                 query().index(BigInteger.valueOf(index)).wait(wait.toSeconds() + "s").build();
-        return transport.once(
-                Call.listing(
+        return transport.sendOnce(
+                ConsulCall.listing(
                         prefix,
                         consul ->
                                 consul.keyValueClient()
@@ -94,12 +94,12 @@ final class ConsulAgent implements AutoCloseable {
         return ImmutableQueryOptions.builder().datacenter(datacenter);
     }
 
-    Answer<TxResponse> commit(Transaction transaction, Deadline by) throws InterruptedException {
+    ConsulReply<TxResponse> commit(Transaction transaction, Deadline by) throws InterruptedException {
         TransactionOptions options =
                 ImmutableTransactionOptions.builder().datacenter(datacenter).build();
         Operation[] operations = transaction.operations().toArray(Operation[]::new);
-        Call<TxResponse> call =
-                Call.of(consul ->
+        ConsulCall<TxResponse> call =
+                ConsulCall.of(consul ->
                         consul.keyValueClient()
                                 .performTransaction(options, operations)
                                 .getResponse());
@@ -109,9 +109,9 @@ final class ConsulAgent implements AutoCloseable {
     // ---- sessions
 
     /// Returns the session ID. An extra session created by a resend owns nothing and expires.
-    Answer<String> createSession(Session session, Deadline by) throws InterruptedException {
-        Call<String> call =
-                Call.of(consul ->
+    ConsulReply<String> createSession(Session session, Deadline by) throws InterruptedException {
+        ConsulCall<String> call =
+                ConsulCall.of(consul ->
                         consul.sessionClient()
                                 .createSession(session, datacenter.orElse(null))
                                 .getId());
@@ -119,16 +119,16 @@ final class ConsulAgent implements AutoCloseable {
         return write(call.withBody(body -> body.withArrayProperty("Checks")), by);
     }
 
-    Answer<Optional<SessionInfo>> renewSession(String id, Deadline by) throws InterruptedException {
+    ConsulReply<Optional<SessionInfo>> renewSession(String id, Deadline by) throws InterruptedException {
         return idempotent(
-                Call.of(consul -> consul.sessionClient().renewSession(datacenter.orElse(null), id)),
+                ConsulCall.of(consul -> consul.sessionClient().renewSession(datacenter.orElse(null), id)),
                 by);
     }
 
     /// Looks up a session with a consistent read.
-    Answer<Optional<SessionInfo>> session(String id, Deadline by) throws InterruptedException {
-        Call<Optional<SessionInfo>> call =
-                Call.of(consul ->
+    ConsulReply<Optional<SessionInfo>> readSession(String id, Deadline by) throws InterruptedException {
+        ConsulCall<Optional<SessionInfo>> call =
+                ConsulCall.of(consul ->
                         consul.sessionClient().getSessionInfo(id, datacenter.orElse(null)));
         return idempotent(call.withFlag("consistent"), by);
     }
@@ -138,10 +138,10 @@ final class ConsulAgent implements AutoCloseable {
     /// Registers a service with the local Consul agent.
     ///
     /// @param tlsServerName the server name for the service's health check. It is passed separately because consul-client's model has no such field
-    Answer<String> register(Registration service, @Nullable String tlsServerName, Deadline by)
+    ConsulReply<String> register(Registration service, @Nullable String tlsServerName, Deadline by)
             throws InterruptedException {
-        Call<String> call =
-                Call.of(consul -> {
+        ConsulCall<String> call =
+                ConsulCall.of(consul -> {
                     consul.agentClient().register(service);
                     return service.getId();
                 });
@@ -155,13 +155,13 @@ final class ConsulAgent implements AutoCloseable {
     }
 
     /// The services of the local agent that the token may read, by ID.
-    Answer<Map<String, Service>> services(Deadline by) throws InterruptedException {
-        return idempotent(Call.of(consul -> consul.agentClient().getServices()), by);
+    ConsulReply<Map<String, Service>> services(Deadline by) throws InterruptedException {
+        return idempotent(ConsulCall.of(consul -> consul.agentClient().getServices()), by);
     }
 
-    Answer<String> deregister(String id, Deadline by) throws InterruptedException {
+    ConsulReply<String> deregister(String id, Deadline by) throws InterruptedException {
         return write(
-                Call.of(consul -> {
+                ConsulCall.of(consul -> {
                     consul.agentClient().deregister(id);
                     return id;
                 }),
@@ -170,23 +170,23 @@ final class ConsulAgent implements AutoCloseable {
 
     /// Returns the version of the local agent; none if the token may not read it.
     List<String> versions(Deadline by) throws InterruptedException {
-        return transport.once(
-                                Call.of(consul ->
+        return transport.sendOnce(
+                                ConsulCall.of(consul ->
                                         consul.agentClient().getAgent().getConfig().getVersion()),
                                 by)
-                        instanceof Answer.Answered<String> answered
+                        instanceof ConsulReply.Answered<String> answered
                 ? Optional.ofNullable(answered.value()).stream().toList()
                 : List.of();
     }
 
     // ---- retries
 
-    private <T> Answer<T> idempotent(Call<T> call, Deadline by) throws InterruptedException {
-        return transport.send(call, Repeat.HARMLESS, by);
+    private <T> ConsulReply<T> idempotent(ConsulCall<T> call, Deadline by) throws InterruptedException {
+        return transport.send(call, RetryPolicy.HARMLESS, by);
     }
 
-    private <T> Answer<T> write(Call<T> call, Deadline by) throws InterruptedException {
-        return transport.send(call, Repeat.NEVER, by);
+    private <T> ConsulReply<T> write(ConsulCall<T> call, Deadline by) throws InterruptedException {
+        return transport.send(call, RetryPolicy.NEVER, by);
     }
 
     @Override

@@ -37,12 +37,12 @@ record ConsulConnection(ConsulAgent agent, ConsulSettings settings, Context cont
     public Listing clusters(Deadline by) throws InterruptedException {
         String prefix = KeyPaths.prefixOf(context.namespace()).substring(1);
         ConsistencyMode mode = settings.consistency().mode();
-        Answer<?> access = agent.key(prefix + ANY_CLUSTER, mode, by);
+        ConsulReply<?> access = agent.readKey(prefix + ANY_CLUSTER, mode, by);
         if (!isServed(access)) {
             return failure(access);
         }
-        Answer<List<String>> keys = agent.keys(prefix, mode, by);
-        if (!(keys instanceof Answer.Answered<List<String>> answered) || !isServed(keys)) {
+        ConsulReply<List<String>> keys = agent.keys(prefix, mode, by);
+        if (!(keys instanceof ConsulReply.Answered<List<String>> answered) || !isServed(keys)) {
             return failure(keys);
         }
         return new Listing.Seen(
@@ -51,15 +51,15 @@ record ConsulConnection(ConsulAgent agent, ConsulSettings settings, Context cont
                         .toList());
     }
 
-    private static boolean isServed(Answer<?> answer) {
-        return answer instanceof Answer.Answered<?> answered
+    private static boolean isServed(ConsulReply<?> answer) {
+        return answer instanceof ConsulReply.Answered<?> answered
                 && (answered.isOk() || answered.status() == 404);
     }
 
-    private static Listing failure(Answer<?> answer) {
+    private static Listing failure(ConsulReply<?> answer) {
         return switch (answer) {
-            case Answer.NoResponse<?> silence -> new Listing.Unknown(silence.problem());
-            case Answer.Answered<?> answered ->
+            case ConsulReply.NoResponse<?> noResponse -> new Listing.Unknown(noResponse.problem());
+            case ConsulReply.Answered<?> answered ->
                     answered.status() == 403
                             ? new Listing.Denied(answered.problem())
                             : new Listing.Unknown(answered.problem());

@@ -36,16 +36,16 @@ final class ConsulSessions {
     private static final Pattern PART = Pattern.compile("([0-9.]+)(h|ms|m|s)");
 
     private final ConsulAgent agent;
-    private final Keys keys;
+    private final ConsulKeys keys;
     private final String name;
     private final List<String> checks;
-    private volatile Duration least = Duration.ZERO;
+    private volatile Duration minimumSessionTtl = Duration.ZERO;
     private volatile @Nullable Origin latest;
 
     /// A session and the address of the Consul agent through which it was opened.
     private record Origin(Session session, URI agent) {}
 
-    ConsulSessions(ConsulAgent agent, Keys keys, String name, List<String> checks) {
+    ConsulSessions(ConsulAgent agent, ConsulKeys keys, String name, List<String> checks) {
         this.agent = agent;
         this.keys = keys;
         this.name = name;
@@ -54,24 +54,24 @@ final class ConsulSessions {
 
     SessionResult open(Duration ttl, Deadline by) throws InterruptedException {
         Duration half = Duration.ofMillis((ttl.toMillis() + FACTOR - 1) / FACTOR);
-        Duration wanted = half.compareTo(least) < 0 ? least : half;
-        SessionResult result = opened(wanted, by);
+        Duration wanted = half.compareTo(minimumSessionTtl) < 0 ? minimumSessionTtl : half;
+        SessionResult result = openWithSessionTtl(wanted, by);
         if (result instanceof SessionResult.Lost(String reason)) {
-            Duration shortest = shortest(reason);
+            Duration shortest = minimumTtlIn(reason);
             if (shortest != null && shortest.compareTo(wanted) > 0) {
-                least = shortest;
+                minimumSessionTtl = shortest;
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "ttl is {0} s, but the minimum in Consul is {1} s (twice its session_ttl_min); using the minimum",
                         ttl.toMillis() / 1000.0,
                         shortest.multipliedBy(FACTOR).toMillis() / 1000.0);
-                return opened(shortest, by);
+                return openWithSessionTtl(shortest, by);
             }
         }
         return result;
     }
 
-    private SessionResult opened(Duration half, Deadline by) throws InterruptedException {
+    private SessionResult openWithSessionTtl(Duration half, Deadline by) throws InterruptedException {
         ImmutableSession session =
                 ImmutableSession.builder()
                         .name(name)
@@ -83,8 +83,8 @@ final class ConsulSessions {
         URI address = agent.address();
         SessionResult result =
                 switch (agent.createSession(session, by)) {
-                    case Answer.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
-                    case Answer.Answered<String> answered -> granted(answered, half);
+                    case ConsulReply.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
+                    case ConsulReply.Answered<String> answered -> granted(answered, half);
                 };
         if (result instanceof SessionResult.Granted(Session opened)) {
             latest = new Origin(opened, address);
@@ -100,23 +100,23 @@ final class ConsulSessions {
                 && !origin.agent().equals(agent.address());
     }
 
-    private static SessionResult granted(Answer.Answered<String> answered, Duration half) {
+    private static SessionResult granted(ConsulReply.Answered<String> answered, Duration half) {
         String id = answered.value();
         if (answered.isOk() && id != null) {
             return new SessionResult.Granted(new Session(id, half.multipliedBy(FACTOR)));
         }
-        boolean no =
+        boolean isRefused =
                 answered.isRefusal()
                         || answered.error().contains("Invalid Session TTL")
                         || answered.error().contains("Check '")
                         || answered.error().contains("Missing check");
-        return no
+        return isRefused
                 ? new SessionResult.Lost(answered.problem())
                 : new SessionResult.Unknown(answered.problem());
     }
 
     /// Returns the minimum TTL named in a refusal, or null if the refusal has another cause.
-    static @Nullable Duration shortest(String refusal) {
+    static @Nullable Duration minimumTtlIn(String refusal) {
         Matcher limits = LIMITS.matcher(refusal);
         if (!limits.find()) {
             return null;
@@ -141,14 +141,14 @@ final class ConsulSessions {
     /// A Consul leader renews sessions without asking the other servers, even after they have replaced it. A consistent read therefore comes first. It proves that the server was still the leader during this call, so any new leader starts the session's timer after the call began. A read after the renewal would not prove this, because the new leader could answer it. This assumes that the local agent does not switch from the new leader back to the former one between the two requests.
     SessionResult renew(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
-        return switch (agent.session(session.id(), by)) {
-            case Answer.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
-            case Answer.Answered<Optional<SessionInfo>> answered when !answered.isOk() ->
+        return switch (agent.readSession(session.id(), by)) {
+            case ConsulReply.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
+            case ConsulReply.Answered<Optional<SessionInfo>> answered when !answered.isOk() ->
                     new SessionResult.Unknown(answered.problem());
-            case Answer.Answered<Optional<SessionInfo>> _ -> {
+            case ConsulReply.Answered<Optional<SessionInfo>> _ -> {
                 SessionResult kept = keep(session, by);
                 yield ownedKey != null && kept instanceof SessionResult.Granted
-                        ? checked(session, ownedKey, by)
+                        ? checkOwnership(session, ownedKey, by)
                         : kept;
             }
         };
@@ -157,33 +157,33 @@ final class ConsulSessions {
     /// Renews a session without confirming the Consul leader.
     SessionResult keep(Session session, Deadline by) throws InterruptedException {
         return switch (agent.renewSession(session.id(), by)) {
-            case Answer.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
-            case Answer.Answered<Optional<SessionInfo>> answered when answered.status() == 404 ->
-                    missing(session, by);
-            case Answer.Answered<Optional<SessionInfo>> answered when !answered.isOk() ->
+            case ConsulReply.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
+            case ConsulReply.Answered<Optional<SessionInfo>> answered when answered.status() == 404 ->
+                    confirmLost(session, by);
+            case ConsulReply.Answered<Optional<SessionInfo>> answered when !answered.isOk() ->
                     new SessionResult.Unknown(answered.problem());
-            case Answer.Answered<Optional<SessionInfo>> _ -> new SessionResult.Granted(session);
+            case ConsulReply.Answered<Optional<SessionInfo>> _ -> new SessionResult.Granted(session);
         };
     }
 
     /// Checks whether a session that Consul reported as missing is really gone. A restarted server reports sessions as missing until it has replayed its log, and only a consistent read waits for that.
-    private SessionResult missing(Session session, Deadline by) throws InterruptedException {
-        return switch (agent.session(session.id(), by)) {
-            case Answer.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
-            case Answer.Answered<Optional<SessionInfo>> answered when !answered.isOk() ->
+    private SessionResult confirmLost(Session session, Deadline by) throws InterruptedException {
+        return switch (agent.readSession(session.id(), by)) {
+            case ConsulReply.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
+            case ConsulReply.Answered<Optional<SessionInfo>> answered when !answered.isOk() ->
                     new SessionResult.Unknown(answered.problem());
-            case Answer.Answered<Optional<SessionInfo>> answered ->
+            case ConsulReply.Answered<Optional<SessionInfo>> answered ->
                     Optional.empty().equals(answered.value())
                             ? new SessionResult.Lost(KeyValueStore.SESSION_LOST)
                             : new SessionResult.Unknown("Consul has not loaded the session yet");
         };
     }
 
-    private SessionResult checked(Session session, String key, Deadline by)
+    private SessionResult checkOwnership(Session session, String key, Deadline by)
             throws InterruptedException {
-        return switch (agent.key(keys.path(key), ConsistencyMode.CONSISTENT, by)) {
-            case Answer.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
-            case Answer.Answered<List<Value>> answered -> {
+        return switch (agent.readKey(keys.path(key), ConsistencyMode.CONSISTENT, by)) {
+            case ConsulReply.NoResponse(String problem, _) -> new SessionResult.Unknown(problem);
+            case ConsulReply.Answered<List<Value>> answered -> {
                 List<Entry> entries = keys.entries(answered.status(), answered.value());
                 if (entries == null) {
                     yield new SessionResult.Unknown(answered.problem());

@@ -74,7 +74,7 @@ record ConsulSettings(
                     address,
                     section.text("token"),
                     section.text("dc"),
-                    word("consistency", Consistency.CONSISTENT),
+                    readConsistency("consistency", Consistency.CONSISTENT),
                     section.list("checks"),
                     address.getScheme().equals("https")
                             ? section.tls(section.flagOf(SectionSettings.VERIFY))
@@ -89,35 +89,35 @@ record ConsulSettings(
                     URI uri = new URI(url);
                     return address("url", uri.getScheme(), UrlHost.of(uri), PORT);
                 } catch (URISyntaxException _) {
-                    throw section.wrong("url", "'" + url + "' is not a valid URL");
+                    throw section.invalidSetting("url", "'" + url + "' is not a valid URL");
                 }
             }
             String host = section.text("host");
             String given = host == null ? HOST : host;
             try {
-                UrlHost place = UrlHost.of(new URI("consul://" + given));
+                UrlHost hostAndPort = UrlHost.of(new URI("consul://" + given));
                 return address(
                         "host",
                         section.textOf(SectionSettings.SCHEME),
-                        place,
+                        hostAndPort,
                         section.port("port", PORT));
             } catch (URISyntaxException _) {
-                throw section.wrong("host", "'" + given + "' is not a valid host or host:port");
+                throw section.invalidSetting("host", "'" + given + "' is not a valid host or host:port");
             }
         }
 
         private URI address(
-                String key, @Nullable String scheme, @Nullable UrlHost place, int defaultPort) {
+                String key, @Nullable String scheme, @Nullable UrlHost hostAndPort, int defaultPort) {
             if (scheme == null || !scheme.matches("(?i)https?")) {
-                throw section.wrong(key.equals("url") ? key : "scheme", "must be http or https");
+                throw section.invalidSetting(key.equals("url") ? key : "scheme", "must be http or https");
             }
-            if (place == null || place.port() > 65_535) {
-                throw section.wrong(
+            if (hostAndPort == null || hostAndPort.port() > 65_535) {
+                throw section.invalidSetting(
                         key, "'" + section.text(key) + "' does not contain a valid host and port");
             }
             String lower = scheme.toLowerCase(Locale.ROOT);
-            String host = place.host().indexOf(':') < 0 ? place.host() : "[" + place.host() + "]";
-            int port = place.port() < 0 ? defaultPort : place.port();
+            String host = hostAndPort.host().indexOf(':') < 0 ? hostAndPort.host() : "[" + hostAndPort.host() + "]";
+            int port = hostAndPort.port() < 0 ? defaultPort : hostAndPort.port();
             return URI.create(lower + "://" + host + ":" + port);
         }
 
@@ -125,7 +125,7 @@ record ConsulSettings(
             boolean enabled = section.flagOf(SectionSettings.REGISTER_SERVICE);
             String interval = section.textOf(SectionSettings.SERVICE_CHECK_INTERVAL);
             if (enabled && !interval.matches("([0-9]+(\\.[0-9]+)?(ms|s|m|h))++")) {
-                throw section.wrong(
+                throw section.invalidSetting(
                         "service_check_interval",
                         "'" + interval + "' is not a duration with a unit, such as 5s or 1m");
             }
@@ -136,7 +136,7 @@ record ConsulSettings(
                     section.text("service_check_tls_server_name"));
         }
 
-        private Consistency word(String key, Consistency defaultValue) {
+        private Consistency readConsistency(String key, Consistency defaultValue) {
             String text = section.text(key);
             if (text == null) {
                 return defaultValue;
@@ -146,7 +146,7 @@ record ConsulSettings(
                     return word;
                 }
             }
-            throw section.wrong(key, "'" + text + "' is not default, consistent or stale");
+            throw section.invalidSetting(key, "'" + text + "' is not default, consistent or stale");
         }
     }
 }

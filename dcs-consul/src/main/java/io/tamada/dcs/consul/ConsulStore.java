@@ -41,7 +41,7 @@ final class ConsulStore implements KeyValueStore {
                     true,
                     false);
 
-    private final Keys keys;
+    private final ConsulKeys keys;
     private final ConsulAgent agent;
     private final Runnable release;
     private final ConsulSessions sessions;
@@ -64,7 +64,7 @@ final class ConsulStore implements KeyValueStore {
             TimeSource time,
             Runnable release) {
         this.release = release;
-        this.keys = new Keys(paths);
+        this.keys = new ConsulKeys(paths);
         this.agent = agent;
         this.sessions = new ConsulSessions(agent, keys, sessionName, settings.checks());
         this.watch = new ConsulWatch(agent, keys, time);
@@ -76,7 +76,7 @@ final class ConsulStore implements KeyValueStore {
     public void reload(ConfigDocument section) {
         ConsulSettings changed = ConsulSettings.of(section);
         agent.moveTo(changed.address());
-        agent.use(changed.token());
+        agent.useToken(changed.token());
         readMode = changed.consistency().mode();
         if (service != null) {
             service.reload(changed.service(), changed.token());
@@ -93,10 +93,10 @@ final class ConsulStore implements KeyValueStore {
         if (closed) {
             return new Range.Unknown(CLOSED);
         }
-        return switch (recorded(agent.tree(keys.prefix(), readMode, by), by)) {
-            case Answer.NoResponse(String problem, _) -> new Range.Unknown(problem);
-            case Answer.Answered<List<Value>> answered when answered.status() == 404 -> empty(by);
-            case Answer.Answered<List<Value>> answered -> {
+        return switch (recordHealth(agent.readTree(keys.prefix(), readMode, by), by)) {
+            case ConsulReply.NoResponse(String problem, _) -> new Range.Unknown(problem);
+            case ConsulReply.Answered<List<Value>> answered when answered.status() == 404 -> confirmEmpty(by);
+            case ConsulReply.Answered<List<Value>> answered -> {
                 List<Entry> entries = keys.entries(answered.status(), answered.value());
                 yield entries == null
                         ? new Range.Unknown(answered.problem())
@@ -109,19 +109,19 @@ final class ConsulStore implements KeyValueStore {
         return agent.versions(by);
     }
 
-    private <T> Answer<T> recorded(Answer<T> read, Deadline by) {
-        version.record(read instanceof Answer.Answered, by.source());
+    private <T> ConsulReply<T> recordHealth(ConsulReply<T> read, Deadline by) {
+        version.record(read instanceof ConsulReply.Answered, by.source());
         denial.record(
-                read instanceof Answer.Answered<T> a && a.status() == 403 ? a.problem() : null);
+                read instanceof ConsulReply.Answered<T> a && a.status() == 403 ? a.problem() : null);
         return read;
     }
 
     /// Consul omits keys that the token cannot read from a list, so a hidden cluster looks like a
     /// missing one. A request for a single key distinguishes the two.
-    private Range empty(Deadline by) throws InterruptedException {
-        return switch (recorded(agent.key(keys.prefix(), readMode, by), by)) {
-            case Answer.NoResponse(String problem, _) -> new Range.Unknown(problem);
-            case Answer.Answered<List<Value>> answered ->
+    private Range confirmEmpty(Deadline by) throws InterruptedException {
+        return switch (recordHealth(agent.readKey(keys.prefix(), readMode, by), by)) {
+            case ConsulReply.NoResponse(String problem, _) -> new Range.Unknown(problem);
+            case ConsulReply.Answered<List<Value>> answered ->
                     answered.status() == 404
                             ? new Range.Seen(List.of())
                             : new Range.Unknown(answered.problem());
@@ -129,8 +129,8 @@ final class ConsulStore implements KeyValueStore {
     }
 
     @Override
-    public @Nullable List<Entry> told(Duration within) {
-        return watch.told(within);
+    public @Nullable List<Entry> watchedEntries(Duration within) {
+        return watch.cachedEntries(within);
     }
 
     @Override
@@ -139,46 +139,46 @@ final class ConsulStore implements KeyValueStore {
             throws InterruptedException {
         WriteResult result =
                 session == null
-                        ? plain(key, value, when, by)
-                        : owned(key, value, when, session.id(), by);
+                        ? putWithoutSession(key, value, when, by)
+                        : putWithSession(key, value, when, session.id(), by);
         if (service != null && result instanceof WriteResult.Applied) {
-            service.written(key, value);
+            service.recordWrite(key, value);
         }
         return result;
     }
 
-    private WriteResult plain(String key, String value, Precondition when, Deadline by)
+    private WriteResult putWithoutSession(String key, String value, Precondition when, Deadline by)
             throws InterruptedException {
         String path = keys.path(key);
         return switch (when) {
-            case Precondition.Whatever _ -> applied(new Transaction(path).set(value), by);
+            case Precondition.Whatever _ -> execute(new Transaction(path).set(value), by);
             case Precondition.Absent _ ->
-                    applied(new Transaction(path).compareAndSet(value, 0), by);
+                    execute(new Transaction(path).compareAndSet(value, 0), by);
             case Precondition.At(Revision revision) -> {
                 long index = index(revision);
                 yield index == 0
-                        ? changed()
-                        : applied(new Transaction(path).compareAndSet(value, index), by);
+                        ? keyChanged()
+                        : execute(new Transaction(path).compareAndSet(value, index), by);
             }
         };
     }
 
     /// Writes a key that belongs to a session. Consul does not lock a key that another session holds, so such a key is deleted and recreated in one transaction.
-    private WriteResult owned(
+    private WriteResult putWithSession(
             String key, String value, Precondition when, String session, Deadline by)
             throws InterruptedException {
         String path = keys.path(key);
         if (when instanceof Precondition.Absent) {
-            return applied(new Transaction(path).createLocked(value, session), by);
+            return execute(new Transaction(path).createLocked(value, session), by);
         }
         long index = when instanceof Precondition.At(Revision revision) ? index(revision) : -1;
         if (index == 0) {
-            return changed();
+            return keyChanged();
         }
-        WriteResult first = applied(guarded(path, index).lock(value, session), by);
+        WriteResult first = execute(guarded(path, index).lock(value, session), by);
         return first instanceof WriteResult.Refused(String reason)
                         && reason.endsWith("lock is already held")
-                ? applied(guarded(path, index).delete().lock(value, session), by)
+                ? execute(guarded(path, index).delete().lock(value, session), by)
                 : first;
     }
 
@@ -194,25 +194,25 @@ final class ConsulStore implements KeyValueStore {
     public WriteResult remove(String key, Precondition when, Deadline by)
             throws InterruptedException {
         if (service != null) {
-            service.written(key, null);
+            service.recordWrite(key, null);
         }
         String path = keys.path(key);
         if (when instanceof Precondition.Whatever) {
-            return applied(new Transaction(path).delete(), by);
+            return execute(new Transaction(path).delete(), by);
         }
         if (when instanceof Precondition.At(Revision revision) && index(revision) > 0) {
-            WriteResult guarded = applied(guarded(path, index(revision)).delete(), by);
+            WriteResult guarded = execute(guarded(path, index(revision)).delete(), by);
             if (!(guarded instanceof WriteResult.Refused)) {
                 return guarded;
             }
         }
         // Deleting a missing key succeeds.
-        return switch (agent.key(path, ConsistencyMode.CONSISTENT, by)) {
-            case Answer.NoResponse(String problem, _) -> new WriteResult.Unknown(problem);
-            case Answer.Answered<List<Value>> answered when answered.status() == 404 ->
+        return switch (agent.readKey(path, ConsistencyMode.CONSISTENT, by)) {
+            case ConsulReply.NoResponse(String problem, _) -> new WriteResult.Unknown(problem);
+            case ConsulReply.Answered<List<Value>> answered when answered.status() == 404 ->
                     new WriteResult.Applied(GONE);
-            case Answer.Answered<List<Value>> answered ->
-                    answered.isOk() ? changed() : new WriteResult.Refused(answered.problem());
+            case ConsulReply.Answered<List<Value>> answered ->
+                    answered.isOk() ? keyChanged() : new WriteResult.Refused(answered.problem());
         };
     }
 
@@ -220,58 +220,58 @@ final class ConsulStore implements KeyValueStore {
     public WriteResult removeOwned(String key, Session session, Deadline by)
             throws InterruptedException {
         String path = keys.path(key);
-        return applied(new Transaction(path).requireSession(session.id()).delete(), by);
+        return execute(new Transaction(path).requireSession(session.id()).delete(), by);
     }
 
     @Override
     public WriteResult removeAll(Deadline by) throws InterruptedException {
-        return applied(new Transaction(keys.prefix()).deleteTree(), by);
+        return execute(new Transaction(keys.prefix()).deleteTree(), by);
     }
 
-    private WriteResult applied(Transaction transaction, Deadline by) throws InterruptedException {
+    private WriteResult execute(Transaction transaction, Deadline by) throws InterruptedException {
         if (closed) {
             return new WriteResult.Unknown(CLOSED);
         }
         return switch (agent.commit(transaction, by)) {
-            case Answer.NoResponse(String problem, _) -> new WriteResult.Unknown(problem);
-            case Answer.Answered<TxResponse> answered when answered.isOk() ->
-                    done(transaction.written(answered.value()));
-            case Answer.Answered<TxResponse> answered when !answered.isRefusal() ->
+            case ConsulReply.NoResponse(String problem, _) -> new WriteResult.Unknown(problem);
+            case ConsulReply.Answered<TxResponse> answered when answered.isOk() ->
+                    recordWrite(transaction.writeIndex(answered.value()));
+            case ConsulReply.Answered<TxResponse> answered when !answered.isRefusal() ->
                     new WriteResult.Unknown(answered.problem());
-            case Answer.Answered<TxResponse> answered when answered.resent() ->
+            case ConsulReply.Answered<TxResponse> answered when answered.resent() ->
                     readBack(transaction, answered, by);
-            case Answer.Answered<TxResponse> answered -> refused(answered);
+            case ConsulReply.Answered<TxResponse> answered -> refused(answered);
         };
     }
 
-    private static WriteResult refused(Answer.Answered<TxResponse> answered) {
+    private static WriteResult refused(ConsulReply.Answered<TxResponse> answered) {
         return new WriteResult.Refused(
                 answered.status() == ROLLED_BACK
-                        ? reason(Transaction.objection(answered))
+                        ? reason(Transaction.rollbackReason(answered))
                         : answered.problem());
     }
 
     /// Reports a successful write to the watch and returns its result.
     ///
     /// @param index the index of the change; null if unknown
-    private WriteResult done(@Nullable Long index) {
-        watch.wrote(index);
+    private WriteResult recordWrite(@Nullable Long index) {
+        watch.recordWrite(index);
         return new WriteResult.Applied(index == null ? GONE : Revision.of(index));
     }
 
     /// Handles the refusal of a resent transaction, whose first copy may have been applied. The key
     /// shows whether it was, unless another client has written it since.
     private WriteResult readBack(
-            Transaction transaction, Answer.Answered<TxResponse> refusal, Deadline by)
+            Transaction transaction, ConsulReply.Answered<TxResponse> refusal, Deadline by)
             throws InterruptedException {
-        if (agent.key(transaction.path(), ConsistencyMode.CONSISTENT, by)
-                instanceof Answer.Answered<List<Value>> answered) {
+        if (agent.readKey(transaction.path(), ConsistencyMode.CONSISTENT, by)
+                instanceof ConsulReply.Answered<List<Value>> answered) {
             if (transaction.isDeletion() && answered.status() == 404) {
-                return done(null);
+                return recordWrite(null);
             }
             for (Value found : Objects.requireNonNullElse(answered.value(), List.<Value>of())) {
-                if (transaction.wrote(found)) {
-                    return done(found.getModifyIndex());
+                if (transaction.matchesWrite(found)) {
+                    return recordWrite(found.getModifyIndex());
                 }
                 // If the first copy is still in transit, Consul will refuse it for the same reason.
                 if (transaction.leftUntouched(found) && refusal.status() == ROLLED_BACK) {
@@ -282,11 +282,11 @@ final class ConsulStore implements KeyValueStore {
         return new WriteResult.Unknown("the response was lost, and the retried write was refused");
     }
 
-    private static String reason(String objection) {
-        return objection.contains("invalid session") ? SESSION_LOST : objection;
+    private static String reason(String rollbackError) {
+        return rollbackError.contains("invalid session") ? SESSION_LOST : rollbackError;
     }
 
-    private static WriteResult changed() {
+    private static WriteResult keyChanged() {
         return new WriteResult.Refused("the key was changed");
     }
 
@@ -299,7 +299,7 @@ final class ConsulStore implements KeyValueStore {
     @Override
     public SessionResult openSession(Duration ttl, Deadline by) throws InterruptedException {
         if (service != null) {
-            service.doubt();
+            service.checkNow();
         }
         return closed ? new SessionResult.Unknown(CLOSED) : sessions.open(ttl, by);
     }
@@ -331,7 +331,7 @@ final class ConsulStore implements KeyValueStore {
     }
 
     @Override
-    public boolean looksAfterKeysApart() {
+    public boolean checksOwnerSeparately() {
         return true;
     }
 

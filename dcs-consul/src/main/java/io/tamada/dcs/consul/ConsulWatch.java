@@ -28,28 +28,28 @@ final class ConsulWatch implements AutoCloseable {
     private static final Duration WAIT = Duration.ofSeconds(20);
 
     /// The timeout of a blocking query. Consul adds up to one sixteenth to the requested wait time.
-    private static final Duration GIVEN_UP = Duration.ofSeconds(25);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(25);
 
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final ConsulAgent agent;
-    private final Keys keys;
+    private final ConsulKeys keys;
     private final TimeSource time;
     private final Subscribers subscribers = new Subscribers();
-    private @Nullable Thread watching;
+    private @Nullable Thread watchThread;
     private boolean closed;
 
     /// The last response; null while Consul is unreachable.
-    private volatile @Nullable Seen last;
+    private volatile @Nullable QueryResponse last;
 
     /// The index of this client's last write. A response with a lower index is outdated.
-    private final AtomicLong written = new AtomicLong();
+    private final AtomicLong lastWriteIndex = new AtomicLong();
 
     /// The number of this client's writes with an unknown index. Only a query started after them is
     /// certain to include them.
-    private final AtomicLong unnumbered = new AtomicLong();
+    private final AtomicLong writesWithoutIndex = new AtomicLong();
 
-    ConsulWatch(ConsulAgent agent, Keys keys, TimeSource time) {
+    ConsulWatch(ConsulAgent agent, ConsulKeys keys, TimeSource time) {
         this.agent = agent;
         this.keys = keys;
         this.time = time;
@@ -57,8 +57,8 @@ final class ConsulWatch implements AutoCloseable {
 
     synchronized Subscription add(WakeUps wakeUps) {
         Subscription own = subscribers.add(wakeUps);
-        if (watching == null && !closed) {
-            watching = PlatformThreads.start("consul-watch " + keys.paths(), this::watch);
+        if (watchThread == null && !closed) {
+            watchThread = PlatformThreads.start("consul-watch " + keys.paths(), this::watch);
         }
         return () -> remove(own);
     }
@@ -71,9 +71,9 @@ final class ConsulWatch implements AutoCloseable {
     }
 
     private synchronized void stop() {
-        if (watching != null) {
-            watching.interrupt();
-            watching = null;
+        if (watchThread != null) {
+            watchThread.interrupt();
+            watchThread = null;
         }
     }
 
@@ -88,7 +88,7 @@ final class ConsulWatch implements AutoCloseable {
     /// @param index the index for the next query
     /// @param atNanos when the response arrived; the keys were current at that time
     /// @param unnumbered the number of writes with an unknown index when the query started
-    private record Seen(long index, List<Entry> entries, long atNanos, long unnumbered) {
+    private record QueryResponse(long index, List<Entry> entries, long atNanos, long writesWithoutIndexAtStart) {
         Map<String, Revision> revisions() {
             return entries.stream().collect(Collectors.toMap(Entry::key, Entry::revision));
         }
@@ -97,39 +97,39 @@ final class ConsulWatch implements AutoCloseable {
     /// Records a write by this client.
     ///
     /// @param index the index of the change; null if unknown
-    void wrote(@Nullable Long index) {
+    void recordWrite(@Nullable Long index) {
         if (index == null) {
-            unnumbered.incrementAndGet();
+            writesWithoutIndex.incrementAndGet();
         } else {
-            written.accumulateAndGet(index, Math::max);
+            lastWriteIndex.accumulateAndGet(index, Math::max);
         }
     }
 
     /// Returns the keys of the last response, or null if it is older than `within` or lacks a write
     /// by this client.
-    @Nullable List<Entry> told(Duration within) {
-        Seen seen = last;
+    @Nullable List<Entry> cachedEntries(Duration within) {
+        QueryResponse seen = last;
         return seen != null
-                        && seen.index() >= written.get()
-                        && seen.unnumbered() == unnumbered.get()
+                        && seen.index() >= lastWriteIndex.get()
+                        && seen.writesWithoutIndexAtStart() == writesWithoutIndex.get()
                         && time.nanos() - seen.atNanos() < within.toNanos()
                 ? seen.entries()
                 : null;
     }
 
     private void watch() {
-        Seen seen = new Seen(0, List.of(), time.nanos(), 0);
+        QueryResponse seen = new QueryResponse(0, List.of(), time.nanos(), 0);
         boolean lost = false;
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                Seen next = next(seen);
+                QueryResponse next = next(seen);
                 last = next;
                 if (next == null) {
                     if (!lost) {
                         subscribers.tell(WakeUps.Hint.CONNECTION);
                     }
                     lost = true;
-                    TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
+                    TimeUnit.NANOSECONDS.sleep(RETRY_DELAY.toNanos());
                 } else {
                     if (lost) {
                         subscribers.tell(WakeUps.Hint.CONNECTION);
@@ -147,10 +147,10 @@ final class ConsulWatch implements AutoCloseable {
     }
 
     /// Waits for a change or the timeout and returns the keys, or null if the query fails.
-    private @Nullable Seen next(Seen seen) throws InterruptedException {
-        long changes = unnumbered.get();
-        if (!(agent.awaitTree(keys.prefix(), seen.index(), WAIT, Deadline.after(time, GIVEN_UP))
-                instanceof Answer.Answered<ConsulResponse<List<Value>>> answered)) {
+    private @Nullable QueryResponse next(QueryResponse seen) throws InterruptedException {
+        long changes = writesWithoutIndex.get();
+        if (!(agent.awaitTree(keys.prefix(), seen.index(), WAIT, Deadline.after(time, QUERY_TIMEOUT))
+                instanceof ConsulReply.Answered<ConsulResponse<List<Value>>> answered)) {
             return null;
         }
         ConsulResponse<List<Value>> response = answered.value();
@@ -162,9 +162,9 @@ final class ConsulWatch implements AutoCloseable {
             return null;
         }
         // The index goes backwards after Consul is restored from a snapshot: start again from zero.
-        long told = response.getIndex().longValue();
-        long index = told < seen.index() ? 0 : Math.max(1, told);
-        return new Seen(index, entries, time.nanos(), changes);
+        long reportedIndex = response.getIndex().longValue();
+        long index = reportedIndex < seen.index() ? 0 : Math.max(1, reportedIndex);
+        return new QueryResponse(index, entries, time.nanos(), changes);
     }
 
     private static Set<WakeUps.Hint> changes(

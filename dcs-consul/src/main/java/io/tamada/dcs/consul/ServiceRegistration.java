@@ -33,7 +33,7 @@ final class ServiceRegistration implements AutoCloseable {
     /// The desired registration. A change of any component requires a new registration.
     ///
     /// @param token the Consul agent keeps using the token that a service was registered with
-    private record Wanted(
+    private record DesiredService(
             ServiceEntry entry, ServiceEntry.Template template, @Nullable String token) {
         @Override
         public String toString() {
@@ -54,12 +54,12 @@ final class ServiceRegistration implements AutoCloseable {
     /// The value of the member key; null if there is none.
     private @Nullable String status;
 
-    private volatile @Nullable Wanted wanted;
+    private volatile @Nullable DesiredService wanted;
     private volatile boolean closed;
-    private @Nullable Thread working;
+    private @Nullable Thread workerThread;
 
     /// The last registration that Consul accepted from this process. Its tags are not read back, because other tools may override them. Only the background thread uses this field.
-    private @Nullable Wanted accepted;
+    private @Nullable DesiredService accepted;
 
     ServiceRegistration(
             ConsulAgent agent,
@@ -82,7 +82,7 @@ final class ServiceRegistration implements AutoCloseable {
     }
 
     /// Records a write of a key. The value is null for a deletion.
-    synchronized void written(String which, @Nullable String value) {
+    synchronized void recordWrite(String which, @Nullable String value) {
         if (which.equals(key)) {
             status = value;
             update();
@@ -99,11 +99,11 @@ final class ServiceRegistration implements AutoCloseable {
     }
 
     private synchronized void update() {
-        Wanted before = wanted;
+        DesiredService before = wanted;
         ServiceEntry entry = status == null ? null : template.of(status);
-        wanted = entry == null ? null : new Wanted(entry, template, token);
-        if (working == null && template.settings().enabled()) {
-            working = PlatformThreads.start("consul-service", this::work);
+        wanted = entry == null ? null : new DesiredService(entry, template, token);
+        if (workerThread == null && template.settings().enabled()) {
+            workerThread = PlatformThreads.start("consul-service", this::work);
         } else if (!Objects.equals(before, wanted)) {
             wakeUps.release();
         }
@@ -114,13 +114,13 @@ final class ServiceRegistration implements AutoCloseable {
         if (template.settings().enabled()) {
             return false;
         }
-        working = null;
+        workerThread = null;
         return true;
     }
 
     /// Checks the service now, because Consul may have removed it while the member was
     /// disconnected.
-    void doubt() {
+    void checkNow() {
         wakeUps.release();
     }
 
@@ -133,12 +133,12 @@ final class ServiceRegistration implements AutoCloseable {
             boolean last;
             do {
                 last = closed;
-                Wanted goal = wanted;
+                DesiredService goal = wanted;
                 boolean inPlace =
                         service.reconcile(
                                 "the Consul service " + id,
                                 () -> difference(goal),
-                                () -> order(goal));
+                                () -> applyRegistration(goal));
                 if (inPlace && goal == null && stopIfDisabled()) {
                     return;
                 }
@@ -153,7 +153,7 @@ final class ServiceRegistration implements AutoCloseable {
         }
     }
 
-    private @Nullable String difference(@Nullable Wanted goal)
+    private @Nullable String difference(@Nullable DesiredService goal)
             throws IOException, InterruptedException {
         ServiceEntry entry = goal == null ? null : goal.entry();
         boolean inPlace = Objects.equals(goal, accepted) && isListed(entry);
@@ -168,8 +168,8 @@ final class ServiceRegistration implements AutoCloseable {
 
     private boolean isListed(@Nullable ServiceEntry entry)
             throws IOException, InterruptedException {
-        Answer<Map<String, Service>> answer = agent.services(Deadline.after(time, REQUEST_MAX));
-        if (!(answer instanceof Answer.Answered(_, _, Map<String, Service> services, _))
+        ConsulReply<Map<String, Service>> answer = agent.services(Deadline.after(time, REQUEST_MAX));
+        if (!(answer instanceof ConsulReply.Answered(_, _, Map<String, Service> services, _))
                 || services == null) {
             throw new IOException(error(answer));
         }
@@ -181,7 +181,7 @@ final class ServiceRegistration implements AutoCloseable {
                         && found.getPort() == entry.port();
     }
 
-    private @Nullable String order(@Nullable Wanted goal) throws InterruptedException {
+    private @Nullable String applyRegistration(@Nullable DesiredService goal) throws InterruptedException {
         Deadline by = Deadline.after(time, REQUEST_MAX);
         if (goal == null) {
             // Consul returns an error for an unknown service, so only the list of services shows whether the service is gone.
@@ -198,10 +198,10 @@ final class ServiceRegistration implements AutoCloseable {
         return error;
     }
 
-    private static @Nullable String error(Answer<?> answer) {
+    private static @Nullable String error(ConsulReply<?> answer) {
         return switch (answer) {
-            case Answer.NoResponse<?> none -> none.problem();
-            case Answer.Answered<?> answered -> answered.isOk() ? null : answered.problem();
+            case ConsulReply.NoResponse<?> none -> none.problem();
+            case ConsulReply.Answered<?> answered -> answered.isOk() ? null : answered.problem();
         };
     }
 
@@ -212,7 +212,7 @@ final class ServiceRegistration implements AutoCloseable {
         wakeUps.release();
         Thread running;
         synchronized (this) {
-            running = working;
+            running = workerThread;
         }
         try {
             if (running != null && !running.join(CLOSE_TIMEOUT)) {

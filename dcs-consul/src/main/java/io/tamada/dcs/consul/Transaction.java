@@ -25,12 +25,12 @@ final class Transaction {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /// The upper bound of the random number. Up to this value it stays exact in clients that read JSON numbers as doubles.
-    private static final long MARK_MAX = 1L << 53;
+    private static final long WRITE_ID_MAX = 1L << 53;
 
     private final String path;
     private final List<ImmutableOperation> operations = new ArrayList<>();
     private boolean repeatable;
-    private final long mark = RANDOM.nextLong(1, MARK_MAX);
+    private final long writeId = RANDOM.nextLong(1, WRITE_ID_MAX);
 
     /// @param path the path of the key, or the prefix of the tree
     Transaction(String path) {
@@ -99,7 +99,7 @@ final class Transaction {
     List<Operation> operations() {
         return operations.stream()
                 .<Operation>map(each ->
-                        repeatable && each.value().isPresent() ? each.withFlags(mark) : each)
+                        repeatable && each.value().isPresent() ? each.withFlags(writeId) : each)
                 .toList();
     }
 
@@ -108,9 +108,9 @@ final class Transaction {
     }
 
     /// Whether the key holds the value, session and flags that this repeatable transaction writes.
-    boolean wrote(Value found) {
+    boolean matchesWrite(Value found) {
         Operation last = operations.getLast();
-        return found.getFlags() == mark
+        return found.getFlags() == writeId
                 && last.value()
                         .filter(found.getValueAsString(StandardCharsets.UTF_8).orElse("")::equals)
                         .isPresent()
@@ -127,14 +127,14 @@ final class Transaction {
 
     /// Returns the index of the transaction's last write, or null if the response lacks it. For a
     /// deletion, the response contains only the results of the preceding conditions.
-    @Nullable Long written(@Nullable TxResponse response) {
+    @Nullable Long writeIndex(@Nullable TxResponse response) {
         List<Map<String, Value>> results = response == null ? List.of() : response.results();
         Value last = results.isEmpty() || isDeletion() ? null : results.getLast().get("KV");
         return last == null ? null : last.getModifyIndex();
     }
 
     /// Returns Consul's reason for the rollback.
-    static String objection(Answer.Answered<TxResponse> answer) {
+    static String rollbackReason(ConsulReply.Answered<TxResponse> answer) {
         try {
             TxResponse response = Jackson.MAPPER.readValue(answer.error(), TxResponse.class);
             return response == null || response.errors().isEmpty()

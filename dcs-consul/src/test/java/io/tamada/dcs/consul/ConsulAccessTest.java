@@ -188,7 +188,7 @@ class ConsulAccessTest {
     }
 
     @Test
-    void connections_are_encrypted_and_both_sides_are_looked_at() throws Exception {
+    void tls_verifies_both_server_and_client_certificates() throws Exception {
         Certificates authority = Certificates.authority(folder("ca"));
         Certificates.Signed own = authority.sign("server", "127.0.0.1");
         Certificates.Signed client = authority.sign("client", "127.0.0.2");
@@ -234,7 +234,7 @@ class ConsulAccessTest {
     }
 
     @Test
-    void what_a_server_does_not_allow_is_said_or_granted_for_longer() throws Exception {
+    void a_short_ttl_is_raised_and_an_unknown_datacenter_or_check_is_reported() throws Exception {
         ConsulServer server =
                 closing(ConsulServer.single(folder("server"), "", false)).start().serving();
         ConsulStore store = store(with(server, Map.of("consistency", "stale", "dc", "dc1")));
@@ -302,7 +302,7 @@ class ConsulAccessTest {
     }
 
     @Test
-    void aReloadRegistersRetagsAndDeregistersTheService() throws Exception {
+    void a_reload_registers_retags_and_deregisters_the_service() throws Exception {
         ConsulServer server =
                 closing(ConsulServer.single(folder("server"), "", false)).start().serving();
         ConsulStore store = store(with(server, Map.of()));
@@ -347,7 +347,7 @@ class ConsulAccessTest {
 
     /// An application's proxy for the web must not get between a member and its DCS.
     @Test
-    void the_default_proxy_is_not_asked() throws Exception {
+    void the_default_proxy_is_not_used() throws Exception {
         int port = FreePorts.next();
         List<URI> asked = new CopyOnWriteArrayList<>();
         ProxySelector before = ProxySelector.getDefault();

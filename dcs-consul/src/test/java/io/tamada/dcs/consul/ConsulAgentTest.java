@@ -23,12 +23,12 @@ class ConsulAgentTest {
     }
 
     /// Makes one attempt.
-    private static Answer<?> read(ConsulAgent agent) throws InterruptedException {
+    private static ConsulReply<?> read(ConsulAgent agent) throws InterruptedException {
         return agent.awaitTree("service/", 0, Duration.ofSeconds(20), soon());
     }
 
     @Test
-    void anEmptyListOfChecksIsSent() throws Exception {
+    void an_empty_list_of_checks_is_sent() throws Exception {
         try (AgentDouble server = new AgentDouble(_ -> new Reply("200 OK", "{\"ID\": \"a\"}"));
                 ConsulAgent agent = server.client()) {
             agent.createSession(ImmutableSession.builder().build(), soon());
@@ -37,7 +37,7 @@ class ConsulAgentTest {
     }
 
     @Test
-    void aSlowResponseIsUsedAfterTheRequestHasBeenRepeated() throws Exception {
+    void a_slow_response_is_used_after_the_request_has_been_repeated() throws Exception {
         AtomicInteger requests = new AtomicInteger();
         try (AgentDouble server =
                         new AgentDouble(_ -> {
@@ -50,12 +50,12 @@ class ConsulAgentTest {
                 ConsulAgent agent = server.client()) {
             assertThat(agent.services(Deadline.after(Stores.TIME, Duration.ofSeconds(10))))
                     .isInstanceOfSatisfying(
-                            Answer.Answered.class, answer -> assertThat(answer.isOk()).isTrue());
+                            ConsulReply.Answered.class, answer -> assertThat(answer.isOk()).isTrue());
         }
     }
 
     @Test
-    void aReadIsRepeatedAfterTheRateLimit() throws Exception {
+    void a_read_is_repeated_after_the_rate_limit() throws Exception {
         AtomicInteger requests = new AtomicInteger();
         try (AgentDouble server =
                         new AgentDouble(_ ->
@@ -65,12 +65,12 @@ class ConsulAgentTest {
                 ConsulAgent agent = server.client()) {
             assertThat(agent.services(soon()))
                     .isInstanceOfSatisfying(
-                            Answer.Answered.class, answer -> assertThat(answer.isOk()).isTrue());
+                            ConsulReply.Answered.class, answer -> assertThat(answer.isOk()).isTrue());
         }
     }
 
     @Test
-    void aServiceCheckNamesItsTlsServer() throws Exception {
+    void a_service_check_names_its_tls_server() throws Exception {
         ConsulSettings.Service settings = new ConsulSettings.Service(true, List.of(), "5s", null);
         ServiceEntry.Template template =
                 new ServiceEntry.Template("demo", "a", settings, Duration.ofSeconds(30));
@@ -85,18 +85,18 @@ class ConsulAgentTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "<html>", "[{\"Key\": 1", "[{}]", "{}"})
-    void aMalformedResponseIsNoAnswer(String body) throws Exception {
+    void a_malformed_response_is_no_answer(String body) throws Exception {
         try (AgentDouble server = new AgentDouble(_ -> new Reply("200 OK", body));
                 ConsulAgent agent = server.client()) {
             assertThat(read(agent))
-                    .isInstanceOf(Answer.NoResponse.class)
+                    .isInstanceOf(ConsulReply.NoResponse.class)
                     .asString()
                     .contains("invalid response");
         }
     }
 
     @Test
-    void anOversizedResponseIsNoAnswer() throws Exception {
+    void an_oversized_response_is_no_answer() throws Exception {
         String body = "[\"" + "a".repeat(Json.LENGTH_MAX) + "\"]";
         try (AgentDouble server = new AgentDouble(_ -> new Reply("200 OK", body));
                 ConsulAgent agent = server.client()) {
@@ -105,21 +105,21 @@ class ConsulAgentTest {
     }
 
     @Test
-    void aRedirectToAMissingPageIsNotAnAbsentKey() throws Exception {
+    void a_redirect_to_a_missing_page_is_not_an_absent_key() throws Exception {
         Reply redirect = new Reply("302 Found\r\nLocation: /login", "");
         try (AgentDouble server =
                         new AgentDouble(path ->
                                 path.equals("/login") ? new Reply("404 Not Found", "") : redirect);
                 ConsulAgent agent = server.client()) {
             assertThat(read(agent))
-                    .isInstanceOf(Answer.NoResponse.class)
+                    .isInstanceOf(ConsulReply.NoResponse.class)
                     .asString()
                     .contains("redirected to /login");
         }
     }
 
     @Test
-    void theTokenDoesNotFollowARedirect() throws Exception {
+    void the_token_does_not_follow_a_redirect() throws Exception {
         List<String> asked = new CopyOnWriteArrayList<>();
         try (AgentDouble target =
                         new AgentDouble(path -> {
@@ -130,17 +130,17 @@ class ConsulAgentTest {
                         new AgentDouble(
                                 _ -> new Reply("307 Moved\r\nLocation: " + target.url(), ""));
                 ConsulAgent agent = server.client()) {
-            agent.use("s3cret");
+            agent.useToken("s3cret");
             assertThat(read(agent)).asString().contains("redirected to " + target.url());
         }
         assertThat(asked).isEmpty();
     }
 
     @Test
-    void aTokenThatCannotBeSentIsNotShown() throws Exception {
+    void a_token_that_cannot_be_sent_is_not_shown() throws Exception {
         try (AgentDouble server = new AgentDouble(_ -> new Reply("200 OK", "[]"));
                 ConsulAgent agent = server.client()) {
-            agent.use("s3cret\nline");
+            agent.useToken("s3cret\nline");
             assertThat(read(agent)).asString().contains("consul.token").doesNotContain("s3cret");
         }
     }

@@ -43,7 +43,7 @@ class ConsulFaultsTest extends DcsFaultsContract {
     /// A Consul leader renews sessions without asking the other servers, which may have replaced
     /// it. It does so until it steps down: for a moment, or for as long as its disk hangs.
     @Test
-    void aLeaderWithoutAMajorityRenewsNoLease() throws Exception {
+    void a_leader_without_a_majority_renews_no_lease() throws Exception {
         List<? extends ServerProcess> servers = servers();
         Eventually.await("one leads", () -> servers.stream().anyMatch(ServerProcess::leads));
         ServerProcess leader =

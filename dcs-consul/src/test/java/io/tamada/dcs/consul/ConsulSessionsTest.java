@@ -30,14 +30,14 @@ class ConsulSessionsTest {
                                         ? new Reply("200 OK", consistent)
                                         : new Reply("404 Not Found", ""));
                 ConsulAgent http = agent.client()) {
-            Keys keys = new Keys(KeyPaths.of("/service", "demo", null));
+            ConsulKeys keys = new ConsulKeys(KeyPaths.of("/service", "demo", null));
             return new ConsulSessions(http, keys, "a", List.of())
                     .renew(OURS, null, Deadline.after(Stores.TIME, Duration.ofSeconds(30)));
         }
     }
 
     @Test
-    void a_session_that_a_server_denies_before_it_has_read_its_log_is_not_called_lost()
+    void a_session_is_not_reported_lost_while_the_server_replays_its_log()
             throws Exception {
         assertThat(renewed(KNOWN))
                 .isEqualTo(new SessionResult.Unknown("Consul has not loaded the session yet"));

@@ -27,7 +27,7 @@ class ConsulSettingsTest {
     }
 
     @Test
-    void the_agent_is_named_in_several_ways() {
+    void the_agent_address_can_be_given_in_several_ways() {
         assertThat(address(Map.of())).isEqualTo("http://127.0.0.1:8500");
         assertThat(address(Map.of("host", "a"))).isEqualTo("http://a:8500");
         assertThat(address(Map.of("host", "a:1", "scheme", "HTTPS"))).isEqualTo("https://a:1");
@@ -41,7 +41,7 @@ class ConsulSettingsTest {
     }
 
     @Test
-    void words_and_files_are_looked_at() {
+    void options_and_files_are_validated() {
         assertThat(of(Map.of()).consistency()).isEqualTo(ConsulSettings.Consistency.CONSISTENT);
         assertThat(of(Map.of("consistency", "stale")).consistency().mode())
                 .isEqualTo(ConsistencyMode.CONSISTENT);
@@ -61,13 +61,13 @@ class ConsulSettingsTest {
     }
 
     @Test
-    void services_have_names_that_dns_can_carry() {
+    void service_names_are_valid_dns_names() {
         assertThat(ServiceEntry.serviceName("My_db.ä 1")).isEqualTo("my-db-u0228-1");
         assertThat(ServiceEntry.serviceName("x".repeat(300))).hasSize(230);
     }
 
     @Test
-    void a_member_that_does_not_run_or_has_no_address_is_no_service() {
+    void a_member_that_is_not_running_or_has_no_address_is_not_registered() {
         ServiceEntry.Template template =
                 new ServiceEntry.Template(
                         "demo",
@@ -90,15 +90,15 @@ class ConsulSettingsTest {
     }
 
     @Test
-    void the_minimum_is_read_from_the_refusal() {
+    void the_minimum_session_ttl_is_read_from_the_refusal() {
         assertThat(
-                        ConsulSessions.shortest(
+                        ConsulSessions.minimumTtlIn(
                                 "Invalid Session TTL '1000000000', must be between [1m10s, 24h0m0s]"))
                 .isEqualTo(Duration.ofSeconds(70));
         assertThat(
-                        ConsulSessions.shortest(
+                        ConsulSessions.minimumTtlIn(
                                 "Invalid Session TTL '3000000000', must be between [10s=10000000000, 24h0m0s=86400000000000]"))
                 .isEqualTo(Duration.ofSeconds(10));
-        assertThat(ConsulSessions.shortest("another refusal")).isNull();
+        assertThat(ConsulSessions.minimumTtlIn("another refusal")).isNull();
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class ConsulVersionTest {
     @Test
-    void theAgentTellsItsVersion(@TempDir Path folder) throws Exception {
+    void the_agent_reports_its_version(@TempDir Path folder) throws Exception {
         try (var server = ConsulServer.single(folder).start().serving();
                 ConsulAgent agent =
                         new ConsulAgent(ConsulSettings.of(Stores.section(server.port())))) {

@@ -72,7 +72,7 @@ class LostAnswersTest {
     }
 
     @Test
-    void anUpdateThatIsRefusedWhenResentIsApplied() throws Exception {
+    void an_update_whose_resent_copy_is_refused_is_reported_as_applied() throws Exception {
         Revision before = overwrite("old");
         proxy.dropNextAnswer(() -> {});
 
@@ -84,7 +84,7 @@ class LostAnswersTest {
     }
 
     @Test
-    void aLockIsTakenMovedAndReleased() throws Exception {
+    void a_lock_is_taken_moved_and_released() throws Exception {
         Session first = session(store);
         Session second = session(store);
 
@@ -102,7 +102,7 @@ class LostAnswersTest {
     }
 
     @Test
-    void anotherMembersWriteOfTheSameValueIsNotTakenForOurs() throws Exception {
+    void another_members_write_of_the_same_value_is_not_taken_for_ours() throws Exception {
         Revision before = overwrite("old");
         applied(other.put(KEY, "same", Precondition.at(before), null, soon()));
         proxy.dropNextAnswer(() -> {});
@@ -112,7 +112,7 @@ class LostAnswersTest {
     }
 
     @Test
-    void anUpdateThatWasOverwrittenIsNotCalledRefused() throws Exception {
+    void an_overwritten_update_is_not_reported_as_refused() throws Exception {
         Revision before = overwrite("old");
         dropAnswerAnd(() -> overwrite("later"));
 
@@ -122,7 +122,7 @@ class LostAnswersTest {
     }
 
     @Test
-    void aDeletionOfAKeyThatIsBackIsNotCalledRefused() throws Exception {
+    void the_deletion_of_a_recreated_key_is_not_reported_as_refused() throws Exception {
         Revision before = overwrite("old");
         dropAnswerAnd(() -> overwrite("later"));
 
@@ -132,7 +132,7 @@ class LostAnswersTest {
     }
 
     @Test
-    void anUnguardedWriteIsNotResent() throws Exception {
+    void an_unguarded_write_is_not_resent() throws Exception {
         dropAnswerAnd(() -> overwrite("later"));
 
         assertThat(store.put(KEY, "new", Precondition.whatever(), null, soon()))
@@ -141,7 +141,7 @@ class LostAnswersTest {
     }
 
     @Test
-    void aCreationDoesNotBringBackADeletedKey() throws Exception {
+    void a_creation_does_not_bring_back_a_deleted_key() throws Exception {
         dropAnswerAnd(() -> other.remove(KEY, Precondition.whatever(), soon()));
 
         assertThat(store.put(KEY, "new", Precondition.absent(), null, soon()))

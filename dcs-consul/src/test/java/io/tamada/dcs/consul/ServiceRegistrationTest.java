@@ -38,7 +38,7 @@ class ServiceRegistrationTest {
 
     @Test
     @Tag("slow")
-    void what_failed_or_was_lost_is_registered_again_though_the_member_has_nothing_new_to_tell()
+    void a_failed_or_lost_registration_is_repeated_without_a_status_change()
             throws Exception {
         ServiceEntry.Template template =
                 new ServiceEntry.Template(
@@ -50,7 +50,7 @@ class ServiceRegistrationTest {
                 ConsulAgent http = agent.client();
                 ServiceRegistration service = new ServiceRegistration(http, template, null, time)) {
             refuses = true;
-            service.written("members/a", RUNNING);
+            service.recordWrite("members/a", RUNNING);
             await(
                     "the error is reported",
                     () -> service.problems().toString().contains("Permission denied"));
@@ -62,14 +62,14 @@ class ServiceRegistrationTest {
             registered = false;
             await("a lost service is registered again", () -> registered);
 
-            service.written("members/a", null);
+            service.recordWrite("members/a", null);
             await("it is deregistered", () -> !registered);
         }
     }
 
     /// The Consul agent would go on with the previous token, which is about to be revoked.
     @Test
-    void aNewTokenRegistersTheServiceAgain() throws Exception {
+    void a_new_token_registers_the_service_again() throws Exception {
         ConsulSettings.Service settings = new ConsulSettings.Service(true, List.of(), "5s", null);
         ServiceEntry.Template template =
                 new ServiceEntry.Template("demo", "a", settings, Duration.ofHours(1));
@@ -84,7 +84,7 @@ class ServiceRegistrationTest {
                 ConsulAgent http = agent.client();
                 ServiceRegistration service =
                         new ServiceRegistration(http, template, "old", time)) {
-            service.written("members/a", RUNNING);
+            service.recordWrite("members/a", RUNNING);
             await("it is registered", () -> registrations.get() == 1);
 
             service.reload(settings, "new");
@@ -94,7 +94,7 @@ class ServiceRegistrationTest {
     }
 
     @Test
-    void aServiceThatWasNeverManagedIsLeftAlone() throws Exception {
+    void a_service_that_was_never_managed_is_left_alone() throws Exception {
         ConsulSettings.Service off = new ConsulSettings.Service(false, List.of(), "5s", null);
         ServiceEntry.Template template =
                 new ServiceEntry.Template("demo", "a", off, Duration.ofHours(1));
@@ -102,9 +102,9 @@ class ServiceRegistrationTest {
         try (AgentDouble agent = new AgentDouble(this::answer);
                 ConsulAgent http = agent.client();
                 ServiceRegistration service = new ServiceRegistration(http, template, null, time)) {
-            service.written("members/a", RUNNING);
+            service.recordWrite("members/a", RUNNING);
             service.reload(off, "new");
-            service.written("members/a", null);
+            service.recordWrite("members/a", null);
         }
         assertThat(registered).isTrue();
     }

@@ -69,12 +69,12 @@ class UnansweredMoveTest {
     }
 
     @Test
-    void theKeyMovesOn() throws Exception {
+    void the_next_renewal_is_granted() throws Exception {
         assertThat(renew(TTL)).isInstanceOf(LeaseResult.Granted.class);
     }
 
     @Test
-    void theRefusalOfAnotherSessionEndsTheLeaseOnlyIfTheKeyIsGone() throws Exception {
+    void the_refusal_of_another_session_ends_the_lease_only_if_the_key_is_gone() throws Exception {
         assertThat(renew(TOO_LONG)).isInstanceOf(LeaseResult.Unknown.class);
 
         assertThat(store.removeAll(soon()).isApplied()).isTrue();

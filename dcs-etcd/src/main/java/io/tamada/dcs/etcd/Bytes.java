@@ -12,7 +12,7 @@ final class Bytes {
     }
 
     /// Returns the end of the range that covers a prefix. The prefix must not end in byte 255.
-    static ByteString afterAll(String prefix) {
+    static ByteString prefixEnd(String prefix) {
         byte[] bytes = of(prefix).toByteArray();
         bytes[bytes.length - 1]++;
         return ByteString.copyFrom(bytes);

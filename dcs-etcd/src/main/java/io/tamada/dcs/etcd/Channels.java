@@ -40,7 +40,7 @@ final class Channels implements AutoCloseable {
     private static final int KEEPALIVE_SECONDS = 10;
 
     private static final int KEEPALIVE_TIMEOUT_SECONDS = 3;
-    private static final int LOOP_ENDS_WITHIN_MILLIS = 200;
+    private static final int SHUTDOWN_TIMEOUT_MILLIS = 200;
 
     /// The one network thread for all connections. gRPC's shared thread is not used: it lives for a second after its last use, and an exiting JVM waits for threads that are blocked on the network.
     private final EventLoopGroup loop =
@@ -60,7 +60,7 @@ final class Channels implements AutoCloseable {
                     ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                     ApplicationProtocolNames.HTTP_2);
 
-    private final Servers servers;
+    private final EtcdServers servers;
     private final @Nullable PemTls tls;
     private final Map<Endpoint, ManagedChannel> open = new HashMap<>();
 
@@ -71,7 +71,7 @@ final class Channels implements AutoCloseable {
     private boolean encrypted;
     private boolean closed;
 
-    Channels(Servers servers, @Nullable PemTls tls) {
+    Channels(EtcdServers servers, @Nullable PemTls tls) {
         this.servers = servers;
         this.tls = tls;
         this.encrypted = servers.areEncrypted();
@@ -107,7 +107,7 @@ final class Channels implements AutoCloseable {
     /// Creates a channel to the server's IP address, so that gRPC uses neither its own resolver nor the JVM's HTTP proxy.
     private ManagedChannel connect(Endpoint endpoint) {
         NettyChannelBuilder builder =
-                NettyChannelBuilder.forAddress(bare(endpoint.socket()))
+                NettyChannelBuilder.forAddress(withoutHostName(endpoint.socket()))
                         .overrideAuthority(endpoint.authority())
                         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                         .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -124,7 +124,7 @@ final class Channels implements AutoCloseable {
     }
 
     /// Removes the host name from a socket address, because gRPC rejects some host names.
-    private static InetSocketAddress bare(InetSocketAddress socket) {
+    private static InetSocketAddress withoutHostName(InetSocketAddress socket) {
         return new InetSocketAddress(
                 InetAddress.ofLiteral(socket.getAddress().getHostAddress()), socket.getPort());
     }
@@ -160,13 +160,13 @@ final class Channels implements AutoCloseable {
 
     /// Forgets a channel that could not connect. gRPC would pause before its next try, and keep
     /// reporting the old failure until one succeeds.
-    synchronized void unreachable(Endpoint endpoint, ManagedChannel channel) {
+    synchronized void discardFailed(Endpoint endpoint, ManagedChannel channel) {
         open.remove(endpoint, channel);
         channel.shutdown();
     }
 
     /// Closes the channel of a server that was only asked for its cluster ID.
-    synchronized void release(Endpoint endpoint) {
+    synchronized void retireUnlessPreferred(Endpoint endpoint) {
         if (servers.inOrder().indexOf(endpoint) != 0) {
             retire(endpoint);
         }
@@ -180,14 +180,14 @@ final class Channels implements AutoCloseable {
         }
     }
 
-    /// Keeps a channel open until [#letGo] is called, even if it is retired. One attempt can need several requests: the request, a login, and the request again.
+    /// Keeps a channel open until [#releaseHold] is called, even if it is retired. One attempt can need several requests: the request, a login, and the request again.
     ///
     /// @return false if the channel is already closed
     synchronized boolean hold(ManagedChannel channel) {
         return !channel.isShutdown() && held.add(channel);
     }
 
-    synchronized void letGo(ManagedChannel channel) {
+    synchronized void releaseHold(ManagedChannel channel) {
         held.remove(channel);
         if (!open.containsValue(channel)) {
             closeUnlessHeld(channel);
@@ -206,7 +206,7 @@ final class Channels implements AutoCloseable {
         open.values().forEach(ManagedChannel::shutdownNow);
         held.forEach(ManagedChannel::shutdownNow);
         open.clear();
-        loop.shutdownGracefully(0, LOOP_ENDS_WITHIN_MILLIS, TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly(LOOP_ENDS_WITHIN_MILLIS);
+        loop.shutdownGracefully(0, SHUTDOWN_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .awaitUninterruptibly(SHUTDOWN_TIMEOUT_MILLIS);
     }
 }

@@ -21,9 +21,9 @@ final class ClusterChoice {
 
     private static final System.Logger LOG = System.getLogger(ClusterChoice.class.getName());
 
-    private final Set<Endpoint> own = new HashSet<>();
+    private final Set<Endpoint> confirmed = new HashSet<>();
     private final Map<Endpoint, Long> foreign = new HashMap<>();
-    private long known;
+    private long clusterId;
 
     /// The addresses that the client would try.
     ///
@@ -41,8 +41,8 @@ final class ClusterChoice {
         return foreign.containsKey(server);
     }
 
-    boolean isDoubted(Endpoint server) {
-        return known != 0 && (isForeign(server) || !own.contains(server));
+    boolean needsIdCheck(Endpoint server) {
+        return clusterId != 0 && (isForeign(server) || !confirmed.contains(server));
     }
 
     void forgetForeign() {
@@ -53,11 +53,11 @@ final class ClusterChoice {
     ///
     /// @param id 0 if the response has none
     /// @return why the server must not be used; null if it may be used
-    @Nullable String objection(Endpoint server, long id, Addresses addresses) {
+    @Nullable String checkClusterId(Endpoint server, long id, Addresses addresses) {
         if (id == 0) {
             return isForeign(server) ? describe(server) : null;
         }
-        if (known != 0 && id != known) {
+        if (clusterId != 0 && id != clusterId) {
             foreign.put(server, id);
             if (!hasMajority(server, id, addresses)) {
                 return describe(server);
@@ -66,13 +66,13 @@ final class ClusterChoice {
                     System.Logger.Level.WARNING,
                     "{0}. Most of the configured addresses show that cluster, so it is used from now on",
                     describe(server));
-            own.clear();
+            confirmed.clear();
             foreign.values().removeIf(other -> other == id);
         }
-        known = id;
+        clusterId = id;
 
-        own.add(server);
-        own.removeIf(other -> !addresses.contains(other));
+        confirmed.add(server);
+        confirmed.removeIf(other -> !addresses.contains(other));
         foreign.keySet().removeIf(other -> other.equals(server) || !addresses.contains(other));
         return null;
     }
@@ -105,7 +105,7 @@ final class ClusterChoice {
 
     private String describe(Endpoint server) {
         return "etcd server %s has the cluster ID %x instead of %x"
-                .formatted(server, foreign.get(server), known);
+                .formatted(server, foreign.get(server), clusterId);
     }
 
     List<Finding> problems(List<Endpoint> all) {

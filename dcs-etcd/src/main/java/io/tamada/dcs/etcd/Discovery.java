@@ -23,8 +23,8 @@ final class Discovery {
     /// How long the first call waits for the member list. Until the list arrives, only one server may be known.
     private static final Duration FIRST_WAIT = Duration.ofMillis(500);
 
-    private final Servers servers;
-    private final boolean wanted;
+    private final EtcdServers servers;
+    private final boolean enabled;
     private final TimeSource time;
     private @Nullable Endpoint lastAsked;
     private boolean running;
@@ -32,9 +32,9 @@ final class Discovery {
     private Duration interval = Duration.ZERO;
     private Duration retryInterval = RETRY_INTERVAL;
 
-    Discovery(Servers servers, boolean wanted, TimeSource time) {
+    Discovery(EtcdServers servers, boolean enabled, TimeSource time) {
         this.servers = servers;
-        this.wanted = wanted;
+        this.enabled = enabled;
         this.time = time;
         this.finishedAt = time.nanos();
     }
@@ -48,7 +48,7 @@ final class Discovery {
     /// Records that a server has just responded to a call.
     ///
     /// @param by the deadline of that call
-    void answered(Endpoint server, MemberList list, Deadline by) throws InterruptedException {
+    void recordResponse(Endpoint server, MemberList list, Deadline by) throws InterruptedException {
         boolean first;
         synchronized (this) {
             if (!isDue(server)) {
@@ -72,7 +72,7 @@ final class Discovery {
     private boolean isDue(Endpoint server) {
         boolean moved = lastAsked != null && !lastAsked.equals(server);
         Duration wait = moved ? RETRY_INTERVAL : interval;
-        return wanted && !running && time.nanos() - finishedAt >= wait.toNanos();
+        return enabled && !running && time.nanos() - finishedAt >= wait.toNanos();
     }
 
     private void refresh(MemberList list) {
@@ -95,7 +95,7 @@ final class Discovery {
             Duration doubled = retryInterval.multipliedBy(2);
             retryInterval = doubled.compareTo(REFRESH_INTERVAL) < 0 ? doubled : REFRESH_INTERVAL;
         } else {
-            servers.learn(found);
+            servers.setDiscovered(found);
             interval = REFRESH_INTERVAL;
             retryInterval = RETRY_INTERVAL;
         }

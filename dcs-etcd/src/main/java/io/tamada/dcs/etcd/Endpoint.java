@@ -38,9 +38,9 @@ record Endpoint(String host, int port, @Nullable InetAddress address) {
 
     private static Endpoint ofUri(String uri, int defaultPort) {
         try {
-            UrlHost place = UrlHost.of(new URI(uri));
-            if (place != null && place.port() != 0 && place.port() <= 65_535) {
-                return new Endpoint(place.host(), place.port() < 0 ? defaultPort : place.port());
+            UrlHost hostPart = UrlHost.of(new URI(uri));
+            if (hostPart != null && hostPart.port() != 0 && hostPart.port() <= 65_535) {
+                return new Endpoint(hostPart.host(), hostPart.port() < 0 ? defaultPort : hostPart.port());
             }
         } catch (URISyntaxException e) {
             // Reported below.
@@ -83,8 +83,8 @@ record Endpoint(String host, int port, @Nullable InetAddress address) {
         return !host.matches(".*[_:].*|[0-9.]+");
     }
 
-    private String withPort(String place) {
-        return (place.indexOf(':') >= 0 ? "[" + place + "]" : place) + ":" + port;
+    private String withPort(String hostPart) {
+        return (hostPart.indexOf(':') >= 0 ? "[" + hostPart + "]" : hostPart) + ":" + port;
     }
 
     @Override

@@ -35,7 +35,7 @@ record Etcd2Connection(Etcd2Http http, Context context) implements DcsConnection
         // Only the first read is a quorum read. It ensures that the server is up to date for the later ones.
         Map<String, String> query = Map.of("quorum", "true");
         while (!directories.isEmpty()) {
-            switch (http.read(Etcd2Http.keys(directories.remove()), query, by)) {
+            switch (http.read(Etcd2Http.keyUrlPath(directories.remove()), query, by)) {
                 case Etcd2Reply.NoResponse(String problem, _) -> {
                     return new Listing.Unknown(problem);
                 }

@@ -4,11 +4,11 @@ import io.tamada.dcs.HttpLine;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.KeyPaths;
-import io.tamada.dcs.call.Outcome;
-import io.tamada.dcs.call.Outcome.Kind;
+import io.tamada.dcs.call.AttemptOutcome;
+import io.tamada.dcs.call.AttemptOutcome.Kind;
 import io.tamada.dcs.call.ServerCalls;
 import io.tamada.dcs.call.ServerCalls.Permit;
-import io.tamada.dcs.call.ServerCalls.Repeat;
+import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.dcs.call.ServerCalls.Result;
 import io.tamada.dcs.etcd.Etcd2Reply.Answered;
 import io.tamada.dcs.etcd.EtcdSettings.Login;
@@ -41,30 +41,30 @@ import org.jspecify.annotations.Nullable;
 final class Etcd2Http implements AutoCloseable {
 
     /// The connect timeout, including the TLS handshake. Other servers are tried in the meantime.
-    private static final Duration CONNECTING = Duration.ofSeconds(10);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Etcd2Reply.NoResponse CLOSED =
             new Etcd2Reply.NoResponse("the DCS client is closed", false);
 
     private static final Call MEMBERS = new Call("GET", "/v2/members", Map.of(), null);
 
-    private final Servers servers;
+    private final EtcdServers servers;
     private final Discovery discovery;
     private final ServerCalls<Endpoint> calls;
-    private final Etcd2Lines lines;
+    private final Etcd2HttpClients httpClients;
     private final TimeSource time;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable Login login;
 
     /// @throws IllegalArgumentException if the TLS files are unusable
     Etcd2Http(EtcdSettings settings, TimeSource time) {
-        this.servers = new Servers(settings.endpoints(), settings.tls() != null, time);
+        this.servers = new EtcdServers(settings.endpoints(), settings.tls() != null, time);
         this.discovery = new Discovery(servers, settings.discovers(), time);
         this.time = time;
         this.login = settings.login();
         PemTls tls = settings.tls();
-        this.lines = new Etcd2Lines(tls == null ? null : tls.renewingContext(), CONNECTING);
-        this.calls = EtcdCalls.to(servers, settings, time, lines::reconnect);
+        this.httpClients = new Etcd2HttpClients(tls == null ? null : tls.renewingContext(), CONNECT_TIMEOUT);
+        this.calls = EtcdCalls.to(servers, settings, time, httpClients::reconnect);
     }
 
     /// Applies the addresses and credentials of the changed settings. Other values are ignored.
@@ -76,14 +76,14 @@ final class Etcd2Http implements AutoCloseable {
     /// Sends a read request, and retries until a server responds or the deadline passes.
     Etcd2Reply read(String path, Map<String, String> query, Deadline by)
             throws InterruptedException {
-        return reply(call(new Call("GET", path, query, null), Repeat.HARMLESS, by));
+        return reply(call(new Call("GET", path, query, null), RetryPolicy.HARMLESS, by));
     }
 
     /// Reads the directory of a cluster, without the keys of other clients.
     Etcd2Reply list(KeyPaths paths, Map<String, String> query, Deadline by)
             throws InterruptedException {
-        Call call = new Call("GET", keys(paths.base()), query, null, paths.prefix());
-        return reply(call(call, Repeat.HARMLESS, by));
+        Call call = new Call("GET", keyUrlPath(paths.base()), query, null, paths.prefix());
+        return reply(call(call, RetryPolicy.HARMLESS, by));
     }
 
     /// Changes a key. A request that a server may have received is never resent.
@@ -96,14 +96,14 @@ final class Etcd2Http implements AutoCloseable {
             @Nullable String value,
             Deadline by)
             throws InterruptedException {
-        return reply(call(new Call(method, path, query, value), Repeat.NEVER, by));
+        return reply(call(new Call(method, path, query, value), RetryPolicy.NEVER, by));
     }
 
     /// Resets a key's TTL. The request may be sent more than once. A refusal may then be the effect
     /// of another copy, so the outcome is unknown.
     Etcd2Reply refresh(String path, Map<String, String> query, Deadline by)
             throws InterruptedException {
-        Result<Answered> result = call(new Call("PUT", path, query, null), Repeat.HARMLESS, by);
+        Result<Answered> result = call(new Call("PUT", path, query, null), RetryPolicy.HARMLESS, by);
         Answered response = result.response();
         return response != null && response.isRefusal() && result.copies() > 1
                 ? new Etcd2Reply.NoResponse("a repeated renewal was refused", true)
@@ -115,19 +115,19 @@ final class Etcd2Http implements AutoCloseable {
             String path,
             Map<String, String> query,
             @Nullable String value,
-            @Nullable String listed) {
+            @Nullable String listedPrefix) {
         Call(String method, String path, Map<String, String> query, @Nullable String value) {
             this(method, path, query, value, null);
         }
     }
 
-    private Result<Answered> call(Call call, Repeat repeat, Deadline by)
+    private Result<Answered> call(Call call, RetryPolicy repeat, Deadline by)
             throws InterruptedException {
         Result<Answered> result =
                 calls.call(repeat, by, (server, permit) -> send(server, permit, call, repeat, by));
         Answered answer = result.response();
         if (answer != null && result.problem().isEmpty()) {
-            discovery.answered(answer.server(), within -> clientUrls(answer.server(), within), by);
+            discovery.recordResponse(answer.server(), within -> clientUrls(answer.server(), within), by);
         }
         return result;
     }
@@ -139,36 +139,36 @@ final class Etcd2Http implements AutoCloseable {
                 : new Etcd2Reply.NoResponse(result.problem(), result.copies() > 0);
     }
 
-    private Outcome<Answered> send(
-            Endpoint server, Permit permit, Call call, Repeat repeat, Deadline by)
+    private AttemptOutcome<Answered> send(
+            Endpoint server, Permit permit, Call call, RetryPolicy repeat, Deadline by)
             throws InterruptedException {
         // A write that may have been received cannot be retried elsewhere. This HTTP client cannot connect without sending, so a harmless request tests the server first. It also reveals the cluster ID.
         boolean mayBeLost =
-                repeat == Repeat.NEVER
+                repeat == RetryPolicy.NEVER
                         && !servers.order().isPreferred(server)
                         && servers.inOrder().size() > 1;
-        if ((mayBeLost || servers.isDoubted(server))
-                && once(server, MEMBERS, by) instanceof Etcd2Reply.NoResponse(String problem, _)) {
-            return Outcome.noResponse(by.hasPassed() ? Kind.TIMED_OUT : Kind.REJECTED, problem);
+        if ((mayBeLost || servers.needsIdCheck(server))
+                && sendOnce(server, MEMBERS, by) instanceof Etcd2Reply.NoResponse(String problem, _)) {
+            return AttemptOutcome.noResponse(by.hasPassed() ? Kind.TIMED_OUT : Kind.REJECTED, problem);
         }
         if (!permit.take()) {
-            return Outcome.noResponse(Kind.REJECTED, "not sent");
+            return AttemptOutcome.noResponse(Kind.REJECTED, "not sent");
         }
-        return switch (once(server, call, by)) {
+        return switch (sendOnce(server, call, by)) {
             case Etcd2Reply.NoResponse(String problem, _) when by.hasPassed() ->
-                    Outcome.noResponse(Kind.TIMED_OUT, problem);
+                    AttemptOutcome.noResponse(Kind.TIMED_OUT, problem);
             case Etcd2Reply.NoResponse(String problem, boolean sent) ->
-                    Outcome.noResponse(sent ? Kind.FAILED : Kind.REJECTED, problem);
+                    AttemptOutcome.noResponse(sent ? Kind.FAILED : Kind.REJECTED, problem);
             case Answered response when response.isServerError() ->
-                    Outcome.error(Kind.FAILED, response, response.problem());
+                    AttemptOutcome.error(Kind.FAILED, response, response.problem());
             case Answered response when response.lacksApi() ->
-                    Outcome.error(Kind.UNSUITABLE, response, response.problem());
-            case Answered answer -> Outcome.answered(answer);
+                    AttemptOutcome.error(Kind.UNSUITABLE, response, response.problem());
+            case Answered answer -> AttemptOutcome.answered(answer);
         };
     }
 
     private List<String> clientUrls(Endpoint server, Deadline by) throws InterruptedException {
-        return once(server, MEMBERS, by) instanceof Answered answered
+        return sendOnce(server, MEMBERS, by) instanceof Answered answered
                 ? answered.clientUrls()
                 : List.of();
     }
@@ -183,16 +183,16 @@ final class Etcd2Http implements AutoCloseable {
         Endpoint server = order.getFirst();
         try {
             Call call = new Call("GET", path, query, null);
-            return reply(server, lines.to(server).listen(request(server, call), by));
+            return reply(server, httpClients.to(server).listen(request(server, call), by));
         } catch (UncheckedIOException e) {
             return new Etcd2Reply.NoResponse(server + ": " + Errors.text(e), false);
         }
     }
 
-    private Etcd2Reply once(Endpoint server, Call call, Deadline by) throws InterruptedException {
+    private Etcd2Reply sendOnce(Endpoint server, Call call, Deadline by) throws InterruptedException {
         try {
-            HttpLine line = lines.to(server);
-            String prefix = call.listed();
+            HttpLine line = httpClients.to(server);
+            String prefix = call.listedPrefix();
             return reply(
                     server,
                     prefix == null
@@ -236,8 +236,8 @@ final class Etcd2Http implements AutoCloseable {
                         .header("Content-Type", "application/x-www-form-urlencoded");
         Login who = login;
         if (who != null) {
-            byte[] proof = (who.user() + ":" + who.password()).getBytes(StandardCharsets.UTF_8);
-            request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(proof));
+            byte[] credentials = (who.user() + ":" + who.password()).getBytes(StandardCharsets.UTF_8);
+            request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
         }
         return request;
     }
@@ -256,12 +256,12 @@ final class Etcd2Http implements AutoCloseable {
     }
 
     private Etcd2Reply reply(Endpoint server, HttpLine.Reply reply) {
-        String objection =
+        String rejection =
                 reply instanceof HttpLine.Reply.Answered answered
-                        ? servers.objection(server, clusterId(answered))
+                        ? servers.checkClusterId(server, clusterId(answered))
                         : null;
-        if (objection != null) {
-            return new Etcd2Reply.NoResponse(objection, true);
+        if (rejection != null) {
+            return new Etcd2Reply.NoResponse(rejection, true);
         }
         return switch (reply) {
             case HttpLine.Reply.Silent(String problem, boolean sent) ->
@@ -292,7 +292,7 @@ final class Etcd2Http implements AutoCloseable {
     }
 
     /// Returns the URL path of a key or directory.
-    static String keys(String path) {
+    static String keyUrlPath(String path) {
         return Arrays.stream(path.split("/", -1))
                 .map(part -> escaped(part).replace("+", "%20"))
                 .collect(Collectors.joining("/", "/v2/keys", ""));
@@ -309,7 +309,7 @@ final class Etcd2Http implements AutoCloseable {
     /// Sleeps for the given time.
     ///
     /// @return whether this client was closed in the meantime
-    boolean closesWithin(Duration pause) throws InterruptedException {
+    boolean awaitClose(Duration pause) throws InterruptedException {
         return closed.await(pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -321,6 +321,6 @@ final class Etcd2Http implements AutoCloseable {
     public void close() {
         closed.countDown();
         calls.close();
-        lines.close();
+        httpClients.close();
     }
 }

@@ -58,7 +58,7 @@ final class Etcd2Store implements DistributedConfigStore {
     private static final Revision GONE = new Revision("gone");
 
     /// Quorum reads go through etcd's log, so they include every earlier write.
-    private static final Map<String, String> EVERYTHING =
+    private static final Map<String, String> RECURSIVE_QUORUM_READ =
             Map.of("recursive", "true", "quorum", "true");
 
     private final Etcd2Http http;
@@ -75,10 +75,10 @@ final class Etcd2Store implements DistributedConfigStore {
     private volatile boolean published;
 
     /// The latest grant. Each renewal changes the revision of the leader key.
-    private volatile @Nullable LeaseGrant last;
+    private volatile @Nullable LeaseGrant lastGrant;
 
     /// Whether a renewal got no response, so that the key's revision may differ from the known one.
-    private volatile boolean inDoubt;
+    private volatile boolean revisionUncertain;
 
     /// @param member the local member; null for a tool
     Etcd2Store(Etcd2Http http, KeyPaths paths, @Nullable MemberName member, Duration ttl) {
@@ -124,7 +124,7 @@ final class Etcd2Store implements DistributedConfigStore {
     }
 
     private Range range(Deadline by) throws InterruptedException {
-        Etcd2Reply reply = http.list(paths, EVERYTHING, by);
+        Etcd2Reply reply = http.list(paths, RECURSIVE_QUORUM_READ, by);
         denial.record(reply instanceof Answered a && a.isDenial() ? a.problem() : null);
         return switch (reply) {
             case Etcd2Reply.NoResponse(String problem, _) -> new Range.Unknown(problem);
@@ -184,8 +184,8 @@ final class Etcd2Store implements DistributedConfigStore {
             String key, String text, Precondition when, Map<String, String> options, Deadline by)
             throws InterruptedException {
         Map<String, String> query = new HashMap<>(options);
-        return guard(query, when)
-                ? written(put(key, query, text, by))
+        return addPrecondition(query, when)
+                ? toWriteResult(put(key, query, text, by))
                 : new WriteResult.Refused("invalid key revision");
     }
 
@@ -193,15 +193,15 @@ final class Etcd2Store implements DistributedConfigStore {
     public WriteResult delete(DcsKey key, Precondition when, Deadline by)
             throws InterruptedException {
         Map<String, String> query = new HashMap<>();
-        if (when instanceof Precondition.Absent || !guard(query, when)) {
-            return switch (look(KeyPaths.key(key), by)) {
+        if (when instanceof Precondition.Absent || !addPrecondition(query, when)) {
+            return switch (readKey(KeyPaths.key(key), by)) {
                 case Answered answered when answered.isOk() ->
                         new WriteResult.Refused("the key exists");
-                case Etcd2Reply reply -> deleted(reply);
+                case Etcd2Reply reply -> toDeleteResult(reply);
             };
         }
         WriteResult result =
-                deleted(http.write("DELETE", path(KeyPaths.key(key)), query, null, by));
+                toDeleteResult(http.write("DELETE", path(KeyPaths.key(key)), query, null, by));
         if (self.is(key) && !(result instanceof WriteResult.Refused)) {
             published = false;
         }
@@ -210,10 +210,10 @@ final class Etcd2Store implements DistributedConfigStore {
 
     @Override
     public WriteResult deleteCluster(Deadline by) throws InterruptedException {
-        return deleted(
+        return toDeleteResult(
                 http.write(
                         "DELETE",
-                        Etcd2Http.keys(paths.base()),
+                        Etcd2Http.keyUrlPath(paths.base()),
                         Map.of("recursive", "true"),
                         null,
                         by));
@@ -224,18 +224,18 @@ final class Etcd2Store implements DistributedConfigStore {
         return http.write("PUT", path(key), query, value, by);
     }
 
-    private Etcd2Reply look(String key, Deadline by) throws InterruptedException {
+    private Etcd2Reply readKey(String key, Deadline by) throws InterruptedException {
         return http.read(path(key), Map.of("quorum", "true"), by);
     }
 
     private String path(String key) {
-        return Etcd2Http.keys(paths.absolute(key));
+        return Etcd2Http.keyUrlPath(paths.absolute(key));
     }
 
     /// Adds the precondition to the query parameters.
     ///
     /// @return false for a revision that etcd cannot have issued; etcd would treat zero as no condition
-    private static boolean guard(Map<String, String> query, Precondition when) {
+    private static boolean addPrecondition(Map<String, String> query, Precondition when) {
         switch (when) {
             case Precondition.Absent _ -> query.put("prevExist", "false");
             case Precondition.At(Revision revision) -> {
@@ -249,7 +249,7 @@ final class Etcd2Store implements DistributedConfigStore {
         return true;
     }
 
-    private static WriteResult written(Etcd2Reply reply) {
+    private static WriteResult toWriteResult(Etcd2Reply reply) {
         return switch (reply) {
             case Etcd2Reply.NoResponse(String problem, _) -> new WriteResult.Unknown(problem);
             case Answered answered when answered.isRefusal() ->
@@ -264,10 +264,10 @@ final class Etcd2Store implements DistributedConfigStore {
     }
 
     /// Deleting a missing key succeeds.
-    private static WriteResult deleted(Etcd2Reply reply) {
+    private static WriteResult toDeleteResult(Etcd2Reply reply) {
         return reply instanceof Answered answered && answered.error() == Etcd2Reply.NO_SUCH_KEY
                 ? new WriteResult.Applied(GONE)
-                : written(reply);
+                : toWriteResult(reply);
     }
 
     private static String seconds(Duration time) {
@@ -285,12 +285,12 @@ final class Etcd2Store implements DistributedConfigStore {
         Map<String, String> create = Map.of("prevExist", "false", "ttl", seconds(wanted));
         Etcd2Reply created = put(LEADER, create, request.holder().value(), by);
         if (!isRefusal(created)) {
-            return granted(created, request.holder(), wanted);
+            return toLeaseResult(created, request.holder(), wanted);
         }
         // This member may own the key, through an earlier call whose response was lost or an
         // earlier agent process. Taking it over is safe: names are unique, and both processes
         // manage the same server.
-        return switch (look(LEADER, by)) {
+        return switch (readKey(LEADER, by)) {
             case Etcd2Reply.NoResponse(String problem, _) -> new LeaseResult.Unknown(problem);
             case Answered found when found.error() == Etcd2Reply.NO_SUCH_KEY ->
                     new LeaseResult.Refused(
@@ -302,13 +302,13 @@ final class Etcd2Store implements DistributedConfigStore {
                 }
                 yield request.mode() == LeaseRequest.Mode.TAKE
                                 || request.holder().value().equals(key.value())
-                        ? granted(exchange(key.modified(), request, by), request.holder(), wanted)
+                        ? toLeaseResult(swapLeaderKey(key.modified(), request, by), request.holder(), wanted)
                         : new LeaseResult.Refused("the leader key is held by " + key.value());
             }
         };
     }
 
-    private Etcd2Reply exchange(long revision, LeaseRequest request, Deadline by)
+    private Etcd2Reply swapLeaderKey(long revision, LeaseRequest request, Deadline by)
             throws InterruptedException {
         return put(
                 LEADER,
@@ -324,7 +324,7 @@ final class Etcd2Store implements DistributedConfigStore {
     /// Converts the reply to a write of the leader key into a result, and records the grant if there is one.
     ///
     /// @param wanted the requested TTL, which etcd grants unchanged
-    private LeaseResult granted(Etcd2Reply reply, MemberName holder, Duration wanted) {
+    private LeaseResult toLeaseResult(Etcd2Reply reply, MemberName holder, Duration wanted) {
         return switch (reply) {
             case Etcd2Reply.NoResponse(String problem, _) -> new LeaseResult.Unknown(problem);
             case Answered answered when answered.isRefusal() ->
@@ -341,9 +341,9 @@ final class Etcd2Store implements DistributedConfigStore {
                                 Revision.of(key.modified()),
                                 Long.toString(key.created()),
                                 Duration.ofSeconds(Long.parseLong(seconds(wanted))));
-                last = grant;
+                lastGrant = grant;
                 leaderWrites.leadsAs(holder);
-                inDoubt = false;
+                revisionUncertain = false;
                 yield new LeaseResult.Granted(grant);
             }
         };
@@ -354,10 +354,10 @@ final class Etcd2Store implements DistributedConfigStore {
         LeaseGrant held = renewal.held();
         self.require(held.holder());
         ttl = renewal.ttl();
-        LeaseResult result = renewed(renewal, by);
+        LeaseResult result = renewLeaderOnce(renewal, by);
         if (result instanceof LeaseResult.Unknown && !by.hasPassed()) {
             // A renewal whose response was lost may have changed the revision, so try once more.
-            result = renewed(renewal, by);
+            result = renewLeaderOnce(renewal, by);
         }
         if (result instanceof LeaseResult.Granted && published) {
             // The result is ignored, because the next read of the cluster shows whether the member key still exists.
@@ -366,22 +366,22 @@ final class Etcd2Store implements DistributedConfigStore {
         return result;
     }
 
-    private LeaseResult renewed(LeaseRenewal renewal, Deadline by) throws InterruptedException {
+    private LeaseResult renewLeaderOnce(LeaseRenewal renewal, Deadline by) throws InterruptedException {
         LeaseGrant held = renewal.held();
         LeaseResult result =
-                granted(
-                        changed(held, revision -> renew(LEADER, revision, renewal.ttl(), by), by),
+                toLeaseResult(
+                        changeLeaderKey(held, revision -> renew(LEADER, revision, renewal.ttl(), by), by),
                         held.holder(),
                         renewal.ttl());
         if (result instanceof LeaseResult.Unknown) {
-            inDoubt = true;
+            revisionUncertain = true;
         }
         return result;
     }
 
     /// Returns the last known revision of this lease's key.
     private Revision revision(LeaseGrant held) {
-        LeaseGrant newest = last;
+        LeaseGrant newest = lastGrant;
         return newest != null && newest.session().equals(held.session())
                 ? newest.revision()
                 : held.revision();
@@ -394,13 +394,13 @@ final class Etcd2Store implements DistributedConfigStore {
     /// Changes the leader key if it still belongs to this lease. After a renewal whose response was
     /// lost, a refusal may only mean that the revision changed, so the key is read. If it cannot be
     /// read, its owner is unknown.
-    private Etcd2Reply changed(LeaseGrant held, Change change, Deadline by)
+    private Etcd2Reply changeLeaderKey(LeaseGrant held, Change change, Deadline by)
             throws InterruptedException {
         Etcd2Reply reply = change.at(revision(held));
-        if (!inDoubt || !isRefusal(reply)) {
+        if (!revisionUncertain || !isRefusal(reply)) {
             return reply;
         }
-        Etcd2Reply found = look(LEADER, by);
+        Etcd2Reply found = readKey(LEADER, by);
         Node key = found instanceof Answered answered && answered.isOk() ? answered.node() : null;
         if (key == null) {
             return found;
@@ -431,8 +431,8 @@ final class Etcd2Store implements DistributedConfigStore {
     public WriteResult releaseLeader(LeaseGrant held, Deadline by) throws InterruptedException {
         self.require(held.holder());
         leaderWrites.leadsAs(null);
-        return written(
-                changed(
+        return toWriteResult(
+                changeLeaderKey(
                         held,
                         revision ->
                                 http.write(
@@ -455,7 +455,7 @@ final class Etcd2Store implements DistributedConfigStore {
                     ? new WriteResult.Unknown(problem)
                     : new WriteResult.Applied(GONE);
         }
-        return switch (written(renew(KeyPaths.key(DcsKey.member(member)), null, wanted, by))) {
+        return switch (toWriteResult(renew(KeyPaths.key(DcsKey.member(member)), null, wanted, by))) {
             case WriteResult.Applied _ -> new WriteResult.Applied(GONE);
             case WriteResult.Unknown unknown -> unknown;
             case WriteResult.Refused _ -> {

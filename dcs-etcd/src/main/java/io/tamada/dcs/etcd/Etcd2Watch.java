@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class Etcd2Watch implements AutoCloseable {
 
     /// The timeout of one long poll. A connection that was lost without notice is replaced after this time.
-    private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final Duration LOOK = Duration.ofSeconds(3);
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
     private final Etcd2Http http;
     private final KeyPaths paths;
@@ -47,7 +47,7 @@ final class Etcd2Watch implements AutoCloseable {
         long next = 0;
         try {
             while (!http.isClosed() && !Thread.currentThread().isInterrupted()) {
-                long after = next == 0 ? present() : follow(next);
+                long after = next == 0 ? readNextIndex() : awaitChange(next);
                 if (connected != after > 0) {
                     connected = after > 0;
                     subscribers.tell(Hint.CONNECTION);
@@ -57,7 +57,7 @@ final class Etcd2Watch implements AutoCloseable {
                     subscribers.tell(EnumSet.allOf(Hint.class));
                 }
                 next = after;
-                if (next == 0 && http.closesWithin(PAUSE)) {
+                if (next == 0 && http.awaitClose(RETRY_DELAY)) {
                     return;
                 }
             }
@@ -67,9 +67,9 @@ final class Etcd2Watch implements AutoCloseable {
     }
 
     /// Returns the index of the next change, or 0 if no server responds.
-    private long present() throws InterruptedException {
+    private long readNextIndex() throws InterruptedException {
         Map<String, String> query = Map.of("quorum", "true");
-        return http.list(paths, query, Deadline.after(http.time(), LOOK))
+        return http.list(paths, query, Deadline.after(http.time(), READ_TIMEOUT))
                                 instanceof Answered answered
                         && !answered.isServerError()
                 ? answered.index() + 1
@@ -79,11 +79,11 @@ final class Etcd2Watch implements AutoCloseable {
     /// Waits for a change.
     ///
     /// @return the index to wait for next; 0 if the watch position is lost
-    private long follow(long next) throws InterruptedException {
+    private long awaitChange(long next) throws InterruptedException {
         Map<String, String> query =
                 Map.of("wait", "true", "recursive", "true", "waitIndex", Long.toString(next));
-        Deadline by = Deadline.after(http.time(), WAIT);
-        return switch (http.await(Etcd2Http.keys(paths.base()), query, by)) {
+        Deadline by = Deadline.after(http.time(), POLL_TIMEOUT);
+        return switch (http.await(Etcd2Http.keyUrlPath(paths.base()), query, by)) {
             // No change.
             case Etcd2Reply.NoResponse _ when by.hasPassed() -> next;
             case Etcd2Reply.NoResponse _ -> 0;

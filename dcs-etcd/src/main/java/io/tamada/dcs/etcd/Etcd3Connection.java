@@ -7,8 +7,8 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueDcs;
-import io.tamada.dcs.call.ServerCalls.Repeat;
-import io.tamada.dcs.etcd.Etcd3Wire.Reply;
+import io.tamada.dcs.call.ServerCalls.RetryPolicy;
+import io.tamada.dcs.etcd.Etcd3Client.Reply;
 import io.tamada.ha.dcs.ClusterId;
 import io.tamada.ha.dcs.DcsConnection;
 import io.tamada.ha.dcs.DistributedConfigStore;
@@ -17,14 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Serves all clusters of a namespace over one gRPC connection.
-record Etcd3Connection(Etcd3Wire wire, Context context) implements DcsConnection {
+record Etcd3Connection(Etcd3Client client, Context context) implements DcsConnection {
 
     private static final int KEYS_PER_PAGE = 2_000;
 
     @Override
     public DistributedConfigStore open(ClusterId cluster) {
         return new KeyValueDcs(
-                new Etcd3Store(wire, KeyPaths.of(context.namespace(), cluster), () -> {}),
+                new Etcd3Store(client, KeyPaths.of(context.namespace(), cluster), () -> {}),
                 null,
                 context.timings().ttl());
     }
@@ -35,12 +35,12 @@ record Etcd3Connection(Etcd3Wire wire, Context context) implements DcsConnection
         RangeRequest.Builder request =
                 RangeRequest.newBuilder()
                         .setKey(Bytes.of(prefix))
-                        .setRangeEnd(Bytes.afterAll(prefix))
+                        .setRangeEnd(Bytes.prefixEnd(prefix))
                         .setKeysOnly(true)
                         .setLimit(KEYS_PER_PAGE);
         List<ClusterId> found = new ArrayList<>();
         while (true) {
-            switch (wire.call(KVGrpc.getRangeMethod(), request.build(), Repeat.HARMLESS, by)) {
+            switch (client.call(KVGrpc.getRangeMethod(), request.build(), RetryPolicy.HARMLESS, by)) {
                 case Reply.Answered<RangeResponse>(RangeResponse page) -> {
                     for (KeyValue each : page.getKvsList()) {
                         KeyPaths.clusterOf(context.namespace(), each.getKey().toStringUtf8())
@@ -66,6 +66,6 @@ record Etcd3Connection(Etcd3Wire wire, Context context) implements DcsConnection
 
     @Override
     public void close() {
-        wire.close();
+        client.close();
     }
 }

@@ -24,7 +24,7 @@ public final class Etcd3Provider extends EtcdProvider {
     @Override
     DistributedConfigStore open(EtcdSettings settings, KeyPaths paths, Context context) {
         return new KeyValueDcs(
-                new Etcd3Store(new Etcd3Wire(settings, context.time()), paths),
+                new Etcd3Store(new Etcd3Client(settings, context.time()), paths),
                 context.member(),
                 context.timings().ttl());
     }
@@ -32,7 +32,7 @@ public final class Etcd3Provider extends EtcdProvider {
     @Override
     public DcsConnection connect(DcsConnection.Context context) {
         return new Etcd3Connection(
-                new Etcd3Wire(EtcdSettings.of(SECTION, context.settings()), context.time()),
+                new Etcd3Client(EtcdSettings.of(SECTION, context.settings()), context.time()),
                 context);
     }
 }

@@ -18,8 +18,8 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Status;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.KeyValueStore;
-import io.tamada.dcs.call.ServerCalls.Repeat;
-import io.tamada.dcs.etcd.Etcd3Wire.Reply;
+import io.tamada.dcs.call.ServerCalls.RetryPolicy;
+import io.tamada.dcs.etcd.Etcd3Client.Reply;
 import io.tamada.dcs.internal.AccessDenial;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.Precondition;
@@ -62,31 +62,31 @@ final class Etcd3Store implements KeyValueStore {
     /// The maximum number of keys in one read. It is far more than members write, and small enough for the heap.
     private static final int KEYS_MAX = 5_000;
 
-    private final Etcd3Wire wire;
+    private final Etcd3Client client;
     private final Runnable release;
-    private final Keys keys;
+    private final EtcdKeys keys;
     private final KeyCache cache = new KeyCache();
     private final Etcd3Watch watch;
     private final AccessDenial denial = new AccessDenial();
 
     /// Whether other clients store so much below the cluster's prefix that it cannot be read in one request.
-    private volatile boolean crowded;
+    private volatile boolean hasTooManyKeys;
 
-    Etcd3Store(Etcd3Wire wire, KeyPaths paths) {
-        this(wire, paths, wire::close);
+    Etcd3Store(Etcd3Client client, KeyPaths paths) {
+        this(client, paths, client::close);
     }
 
     /// @param release called by [#close], to close a connection that no other client shares
-    Etcd3Store(Etcd3Wire wire, KeyPaths paths, Runnable release) {
+    Etcd3Store(Etcd3Client client, KeyPaths paths, Runnable release) {
         this.release = release;
-        this.wire = wire;
-        this.keys = new Keys(paths);
-        this.watch = new Etcd3Watch(wire, keys, cache);
+        this.client = client;
+        this.keys = new EtcdKeys(paths);
+        this.watch = new Etcd3Watch(client, keys, cache);
     }
 
     @Override
     public void reload(ConfigDocument section) {
-        wire.reload(EtcdSettings.of(Etcd3Provider.SECTION, section));
+        client.reload(EtcdSettings.of(Etcd3Provider.SECTION, section));
     }
 
     @Override
@@ -98,10 +98,10 @@ final class Etcd3Store implements KeyValueStore {
 
     @Override
     public Range range(Deadline by) throws InterruptedException {
-        long known = cache.known();
-        long askedAt = wire.time().nanos();
-        Reply<RangeResponse> reply = crowded ? ownKeys(by) : allKeys(by);
-        wire.version().record(reply instanceof Reply.Answered, wire.time());
+        long known = cache.resumeRevision();
+        long askedAt = client.time().nanos();
+        Reply<RangeResponse> reply = hasTooManyKeys ? ownKeys(by) : allKeys(by);
+        client.version().record(reply instanceof Reply.Answered, client.time());
         denial.record(
                 reply instanceof Reply.Denied<RangeResponse>(var status, String problem)
                                 && EtcdAuthentication.isDenial(status)
@@ -110,8 +110,8 @@ final class Etcd3Store implements KeyValueStore {
         return switch (reply) {
             case Reply.Answered<RangeResponse>(RangeResponse answer) -> {
                 List<Entry> entries = keys.entries(answer.getKvsList());
-                if (!cache.read(entries, answer.getHeader().getRevision(), known, askedAt)) {
-                    watch.beginAnew();
+                if (!cache.recordRead(entries, answer.getHeader().getRevision(), known, askedAt)) {
+                    watch.restartStream();
                 }
                 yield new Range.Seen(entries);
             }
@@ -129,7 +129,7 @@ final class Etcd3Store implements KeyValueStore {
                         .setLimit(KEYS_MAX)
                         .build();
         Reply<RangeResponse> reply =
-                wire.call(KVGrpc.getRangeMethod(), request, Repeat.HARMLESS, by);
+                client.call(KVGrpc.getRangeMethod(), request, RetryPolicy.HARMLESS, by);
         boolean tooMuch =
                 switch (reply) {
                     case Reply.Answered<RangeResponse>(RangeResponse answer) -> answer.getMore();
@@ -140,14 +140,14 @@ final class Etcd3Store implements KeyValueStore {
         if (!tooMuch) {
             return reply;
         }
-        crowded = true;
+        hasTooManyKeys = true;
         return ownKeys(by);
     }
 
     private Reply<RangeResponse> ownKeys(Deadline by) throws InterruptedException {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
-        keys.own().forEach(range -> txn.addSuccess(RequestOp.newBuilder().setRequestRange(range)));
-        return switch (wire.call(KVGrpc.getTxnMethod(), txn.build(), Repeat.HARMLESS, by)) {
+        keys.ownKeyRequests().forEach(range -> txn.addSuccess(RequestOp.newBuilder().setRequestRange(range)));
+        return switch (client.call(KVGrpc.getTxnMethod(), txn.build(), RetryPolicy.HARMLESS, by)) {
             case Reply.Answered<TxnResponse>(TxnResponse answer) -> {
                 RangeResponse.Builder all =
                         RangeResponse.newBuilder().setHeader(answer.getHeader());
@@ -156,7 +156,7 @@ final class Etcd3Store implements KeyValueStore {
                 yield new Reply.Answered<>(all.build());
             }
             case Reply.Denied<TxnResponse>(Status status, String problem) -> {
-                crowded = false;
+                hasTooManyKeys = false;
                 yield new Reply.Denied<>(status, problem);
             }
             case Reply.NoResponse<TxnResponse>(String problem) -> new Reply.NoResponse<>(problem);
@@ -165,20 +165,20 @@ final class Etcd3Store implements KeyValueStore {
 
     @Override
     public List<Finding> problems() {
-        return Stream.concat(denial.problems().stream(), wire.problems().stream()).toList();
+        return Stream.concat(denial.problems().stream(), client.problems().stream()).toList();
     }
 
     @Override
-    public @Nullable List<Entry> told(Duration within) {
-        return cache.told(wire.time().nanos(), within);
+    public @Nullable List<Entry> watchedEntries(Duration within) {
+        return cache.delivered(client.time().nanos(), within);
     }
 
     @Override
     public WriteResult put(
             String key, String value, Precondition when, @Nullable Session session, Deadline by)
             throws InterruptedException {
-        long lease = session == null ? Keys.NO_LEASE : number(session.id());
-        if (session != null && lease == Keys.NO_LEASE) {
+        long lease = session == null ? EtcdKeys.NO_LEASE : number(session.id());
+        if (session != null && lease == EtcdKeys.NO_LEASE) {
             return new WriteResult.Refused(SESSION_LOST);
         }
         PutRequest.Builder put =
@@ -188,10 +188,10 @@ final class Etcd3Store implements KeyValueStore {
                         .setLease(lease);
         TxnRequest.Builder txn =
                 TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(put));
-        if (!guard(txn, key, when)) {
+        if (!addPrecondition(txn, key, when)) {
             return new WriteResult.Refused("invalid key revision");
         }
-        return written(txn.build(), "the key does not match the write precondition", by);
+        return commit(txn.build(), "the key does not match the write precondition", by);
     }
 
     @Override
@@ -199,8 +199,8 @@ final class Etcd3Store implements KeyValueStore {
             throws InterruptedException {
         TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(deletion(key));
         // If etcd cannot have issued the revision, the deletion succeeds only if the key is already missing.
-        if (!guard(txn, key, when)) {
-            guard(txn, key, Precondition.absent());
+        if (!addPrecondition(txn, key, when)) {
+            addPrecondition(txn, key, Precondition.absent());
         }
         txn.addFailure(
                 RequestOp.newBuilder()
@@ -224,15 +224,15 @@ final class Etcd3Store implements KeyValueStore {
     public WriteResult removeOwned(String key, Session session, Deadline by)
             throws InterruptedException {
         RangeRequest request = RangeRequest.newBuilder().setKey(keys.absolute(key)).build();
-        return switch (wire.call(KVGrpc.getRangeMethod(), request, Repeat.HARMLESS, by)) {
+        return switch (client.call(KVGrpc.getRangeMethod(), request, RetryPolicy.HARMLESS, by)) {
             case Reply.Answered<RangeResponse>(RangeResponse answer) ->
                     isOwned(answer, session)
                             // Any concurrent write, including one by this client, changes the
                             // revision.
-                            ? written(
+                            ? commit(
                                     TxnRequest.newBuilder()
                                             .addCompare(
-                                                    isAt(key, answer.getKvs(0).getModRevision()))
+                                                    revisionEquals(key, answer.getKvs(0).getModRevision()))
                                             .addSuccess(deletion(key))
                                             .build(),
                                     NOT_OWNED,
@@ -247,10 +247,10 @@ final class Etcd3Store implements KeyValueStore {
     private static boolean isOwned(RangeResponse answer, Session session) {
         return answer.getKvsCount() == 1
                 && answer.getKvs(0).getLease() == number(session.id())
-                && answer.getKvs(0).getLease() != Keys.NO_LEASE;
+                && answer.getKvs(0).getLease() != EtcdKeys.NO_LEASE;
     }
 
-    private Compare.Builder isAt(String key, long revision) {
+    private Compare.Builder revisionEquals(String key, long revision) {
         return Compare.newBuilder()
                 .setKey(keys.absolute(key))
                 .setResult(Compare.CompareResult.EQUAL)
@@ -265,7 +265,7 @@ final class Etcd3Store implements KeyValueStore {
                         .setKey(keys.first())
                         .setRangeEnd(keys.end())
                         .build();
-        return written(
+        return commit(
                 TxnRequest.newBuilder()
                         .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(all))
                         .build(),
@@ -282,7 +282,7 @@ final class Etcd3Store implements KeyValueStore {
     /// Adds the precondition to the transaction.
     ///
     /// @return false for a revision that etcd cannot have issued
-    private boolean guard(TxnRequest.Builder txn, String key, Precondition when) {
+    private boolean addPrecondition(TxnRequest.Builder txn, String key, Precondition when) {
         Compare.Builder compare =
                 Compare.newBuilder()
                         .setKey(keys.absolute(key))
@@ -307,7 +307,7 @@ final class Etcd3Store implements KeyValueStore {
         return true;
     }
 
-    private WriteResult written(TxnRequest request, String refusal, Deadline by)
+    private WriteResult commit(TxnRequest request, String refusal, Deadline by)
             throws InterruptedException {
         return switch (txn(request, by)) {
             case Reply.Answered<TxnResponse>(TxnResponse answer) ->
@@ -321,11 +321,11 @@ final class Etcd3Store implements KeyValueStore {
     }
 
     private Reply<TxnResponse> txn(TxnRequest request, Deadline by) throws InterruptedException {
-        long askedAt = wire.time().nanos();
-        Reply<TxnResponse> reply = wire.call(KVGrpc.getTxnMethod(), request, Repeat.NEVER, by);
+        long askedAt = client.time().nanos();
+        Reply<TxnResponse> reply = client.call(KVGrpc.getTxnMethod(), request, RetryPolicy.NEVER, by);
         if (reply instanceof Reply.Answered<TxnResponse>(TxnResponse answer)
                 && answer.getSucceeded()) {
-            cache.wrote(answer.getHeader().getRevision(), askedAt);
+            cache.recordWrite(answer.getHeader().getRevision(), askedAt);
         }
         return reply;
     }
@@ -343,7 +343,7 @@ final class Etcd3Store implements KeyValueStore {
                 LeaseGrantRequest.newBuilder()
                         .setTTL(Math.max(1, ttl.plusMillis(999).toSeconds()))
                         .build();
-        return switch (wire.call(LeaseGrpc.getLeaseGrantMethod(), request, Repeat.HARMLESS, by)) {
+        return switch (client.call(LeaseGrpc.getLeaseGrantMethod(), request, RetryPolicy.HARMLESS, by)) {
             case Reply.Answered<LeaseGrantResponse>(LeaseGrantResponse answer) ->
                     answer.getError().isEmpty()
                             ? new SessionResult.Granted(session(answer.getID(), answer.getTTL()))
@@ -368,8 +368,8 @@ final class Etcd3Store implements KeyValueStore {
             if (!(renewal.result() instanceof SessionResult.Granted(Session renewed))) {
                 return renewal.result();
             }
-            long askedAt = wire.time().nanos();
-            switch (wire.call(KVGrpc.getRangeMethod(), request, Repeat.HARMLESS, by)) {
+            long askedAt = client.time().nanos();
+            switch (client.call(KVGrpc.getRangeMethod(), request, RetryPolicy.HARMLESS, by)) {
                 case Reply.Answered<RangeResponse>(RangeResponse answer) -> {
                     cache.answered(answer.getHeader().getRevision(), askedAt);
                     if (answer.getHeader().getRaftTerm() == renewal.term()) {
@@ -403,8 +403,8 @@ final class Etcd3Store implements KeyValueStore {
     private Renewal keepAlive(Session session, Deadline by) throws InterruptedException {
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(number(session.id())).build();
-        return switch (wire.call(
-                LeaseGrpc.getLeaseKeepAliveMethod(), request, Repeat.HARMLESS, by)) {
+        return switch (client.call(
+                LeaseGrpc.getLeaseKeepAliveMethod(), request, RetryPolicy.HARMLESS, by)) {
             case Reply.Answered<LeaseKeepAliveResponse>(LeaseKeepAliveResponse answer) ->
                     new Renewal(
                             answer.getTTL() <= 0
@@ -432,7 +432,7 @@ final class Etcd3Store implements KeyValueStore {
         try {
             return Long.parseLong(token);
         } catch (NumberFormatException e) {
-            return Keys.NO_LEASE;
+            return EtcdKeys.NO_LEASE;
         }
     }
 

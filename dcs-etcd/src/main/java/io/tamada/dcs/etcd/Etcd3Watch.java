@@ -9,7 +9,7 @@ import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.stub.StreamObserver;
 import io.tamada.dcs.KeyPaths;
 import io.tamada.dcs.Subscribers;
-import io.tamada.dcs.etcd.EtcdAuthentication.Signed;
+import io.tamada.dcs.etcd.EtcdAuthentication.AuthenticatedChannel;
 import io.tamada.ha.dcs.Subscription;
 import io.tamada.ha.dcs.WakeUps;
 import io.tamada.ha.dcs.WakeUps.Hint;
@@ -35,19 +35,19 @@ final class Etcd3Watch implements AutoCloseable {
     private static final Pattern POSITIONS =
             Pattern.compile("\"(?:xlog_location|receive_lsn|replay_lsn)\": ?\\d+");
 
-    private final Etcd3Wire wire;
-    private final Keys keys;
+    private final Etcd3Client client;
+    private final EtcdKeys keys;
     private final KeyCache cache;
     private final Subscribers subscribers = new Subscribers();
     private final AtomicBoolean started = new AtomicBoolean();
-    private volatile @Nullable Events current;
+    private volatile @Nullable WatchStream current;
     private volatile boolean closed;
 
-    /// Whether the last stream was established. Only the watch thread of [Etcd3Wire] uses this field.
-    private boolean followed = true;
+    /// Whether the last stream was established. Only the watch thread of [Etcd3Client] uses this field.
+    private boolean lastStreamOpened = true;
 
-    Etcd3Watch(Etcd3Wire wire, Keys keys, KeyCache cache) {
-        this.wire = wire;
+    Etcd3Watch(Etcd3Client client, EtcdKeys keys, KeyCache cache) {
+        this.client = client;
         this.keys = keys;
         this.cache = cache;
     }
@@ -55,23 +55,23 @@ final class Etcd3Watch implements AutoCloseable {
     Subscription add(WakeUps wakeUps) {
         Subscription own = subscribers.add(wakeUps);
         if (started.compareAndSet(false, true)) {
-            wire.schedule(this::connect, Duration.ZERO);
+            client.schedule(this::connect, Duration.ZERO);
         }
         return own;
     }
 
     private void connect() {
-        Events events = new Events();
+        WatchStream events = new WatchStream();
         current = events;
         if (closed) {
             return;
         }
         try {
-            Signed signed = wire.stream(Deadline.after(wire.time(), CONNECT_TIMEOUT), events);
-            if (signed == null) {
+            AuthenticatedChannel authenticated = client.stream(Deadline.after(client.time(), CONNECT_TIMEOUT), events);
+            if (authenticated == null) {
                 events.end();
             } else {
-                events.open(signed);
+                events.open(authenticated);
             }
         } catch (InterruptedException _) {
             // The client was closed.
@@ -80,48 +80,48 @@ final class Etcd3Watch implements AutoCloseable {
             events.end();
         } finally {
             if (events.hasEnded()) {
-                wire.streamEnded(events);
+                client.streamEnded(events);
             }
         }
     }
 
-    private void reconnectAfter(Events ended) {
-        cache.closed();
-        if (ended.opened || followed) {
+    private void reconnectAfter(WatchStream ended) {
+        cache.watchClosed();
+        if (ended.opened || lastStreamOpened) {
             subscribers.tell(Hint.CONNECTION);
         }
-        followed = ended.opened;
-        wire.schedule(this::connect, PAUSE);
+        lastStreamOpened = ended.opened;
+        client.schedule(this::connect, PAUSE);
     }
 
     /// Restarts the stream, because its revisions no longer match those of the etcd cluster.
-    void beginAnew() {
-        Events events = current;
+    void restartStream() {
+        WatchStream events = current;
         if (events != null) {
             events.end();
         }
     }
 
-    /// One watch stream. [#run] ends the stream; [Etcd3Wire] calls it when it switches to another server.
-    private final class Events implements StreamObserver<WatchResponse>, Runnable {
+    /// One watch stream. [#run] ends the stream; [Etcd3Client] calls it when it switches to another server.
+    private final class WatchStream implements StreamObserver<WatchResponse>, Runnable {
 
         private @Nullable StreamObserver<WatchRequest> requests;
         private boolean ended;
 
         /// The revision after which events start; zero for the current one.
-        private volatile long known;
+        private volatile long resumeRevision;
 
         private volatile boolean opened;
 
         /// The last value of each member key, without WAL positions.
         private final Map<String, String> members = new HashMap<>();
 
-        synchronized void open(Signed signed) {
+        synchronized void open(AuthenticatedChannel authenticated) {
             if (ended) {
                 return;
             }
-            known = cache.known();
-            StreamObserver<WatchRequest> stream = WatchGrpc.newStub(signed.channel()).watch(this);
+            resumeRevision = cache.resumeRevision();
+            StreamObserver<WatchRequest> stream = WatchGrpc.newStub(authenticated.channel()).watch(this);
             requests = stream;
             stream.onNext(
                     WatchRequest.newBuilder()
@@ -129,7 +129,7 @@ final class Etcd3Watch implements AutoCloseable {
                                     WatchCreateRequest.newBuilder()
                                             .setKey(keys.first())
                                             .setRangeEnd(keys.end())
-                                            .setStartRevision(known == 0 ? 0 : known + 1))
+                                            .setStartRevision(resumeRevision == 0 ? 0 : resumeRevision + 1))
                             .build());
         }
 
@@ -143,12 +143,12 @@ final class Etcd3Watch implements AutoCloseable {
                 return;
             }
             ended = true;
-            wire.streamEnded(this);
+            client.streamEnded(this);
             if (requests != null) {
                 requests.onError(new InterruptedException("watch closed"));
             }
             if (!closed) {
-                wire.schedule(() -> reconnectAfter(this), Duration.ZERO);
+                client.schedule(() -> reconnectAfter(this), Duration.ZERO);
             }
         }
 
@@ -164,13 +164,13 @@ final class Etcd3Watch implements AutoCloseable {
             }
             if (response.getCompactRevision() > 0 || response.getCanceled()) {
                 // The intermediate events are no longer available.
-                cache.lost();
+                cache.clear();
                 subscribers.tell(EnumSet.allOf(Hint.class));
                 end();
                 return;
             }
             if (response.getCreated()) {
-                cache.opened(known == 0 ? response.getHeader().getRevision() : known);
+                cache.watchOpened(resumeRevision == 0 ? response.getHeader().getRevision() : resumeRevision);
                 opened = true;
                 // An earlier read may lack changes made before the stream started.
                 subscribers.tell(Hint.CONNECTION);
@@ -188,7 +188,7 @@ final class Etcd3Watch implements AutoCloseable {
                     hints.add(hint(key, now, gone));
                 }
             }
-            cache.changed(changes);
+            cache.applyEvents(changes);
             subscribers.tell(hints);
         }
 
@@ -218,7 +218,7 @@ final class Etcd3Watch implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        beginAnew();
-        cache.closed();
+        restartStream();
+        cache.watchClosed();
     }
 }

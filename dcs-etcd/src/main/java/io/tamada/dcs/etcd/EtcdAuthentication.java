@@ -13,7 +13,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.tamada.dcs.etcd.EtcdSettings.Login;
-import io.tamada.dcs.etcd.Unary.Result;
+import io.tamada.dcs.etcd.UnaryCall.Result;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
 import java.util.Objects;
@@ -52,11 +52,11 @@ final class EtcdAuthentication {
     }
 
     /// An authenticated channel.
-    record Signed(Channel channel) {}
+    record AuthenticatedChannel(Channel channel) {}
 
     <Q, A> Result<A> call(Channel channel, MethodDescriptor<Q, A> method, Q request, Deadline by)
             throws InterruptedException {
-        Result<A> result = Unary.call(withToken(channel), method, request, by);
+        Result<A> result = UnaryCall.call(withToken(channel), method, request, by);
         Login who = login;
         if (who != null
                 && result instanceof Result.Failure<A>(Status status)
@@ -64,7 +64,7 @@ final class EtcdAuthentication {
             // The server has not executed the request, so a retry is safe.
             Status refused = renew(channel, who, by);
             return refused == null
-                    ? Unary.call(withToken(channel), method, request, by)
+                    ? UnaryCall.call(withToken(channel), method, request, by)
                     : new Result.Failure<>(refused);
         }
         return result;
@@ -81,7 +81,7 @@ final class EtcdAuthentication {
     /// Returns the client URLs of the voting members; empty if the request fails.
     List<String> clientUrls(Channel channel, Deadline by) throws InterruptedException {
         return members(channel, by)
-                        instanceof Result.Answer<MemberListResponse>(MemberListResponse list)
+                        instanceof Result.Success<MemberListResponse>(MemberListResponse list)
                 ? list.getMembersList().stream()
                         .filter(member -> !member.getIsLearner())
                         .flatMap(member -> member.getClientURLsList().stream())
@@ -89,12 +89,12 @@ final class EtcdAuthentication {
                 : List.of();
     }
 
-    Signed signed(Channel channel, Deadline by) throws InterruptedException {
+    AuthenticatedChannel authenticate(Channel channel, Deadline by) throws InterruptedException {
         Login who = login;
         if (who != null && token == null) {
             var _ = renew(channel, who, by);
         }
-        return new Signed(withToken(channel));
+        return new AuthenticatedChannel(withToken(channel));
     }
 
     /// Whether a valid read failed because of the credentials or the user's roles. etcd reports a wrong password and a missing user name as invalid arguments.
@@ -120,8 +120,8 @@ final class EtcdAuthentication {
                         .setName(who.user())
                         .setPassword(who.password())
                         .build();
-        return switch (Unary.call(channel, AuthGrpc.getAuthenticateMethod(), request, by)) {
-            case Result.Answer<AuthenticateResponse>(AuthenticateResponse answer) -> {
+        return switch (UnaryCall.call(channel, AuthGrpc.getAuthenticateMethod(), request, by)) {
+            case Result.Success<AuthenticateResponse>(AuthenticateResponse answer) -> {
                 token = answer.getToken();
                 yield null;
             }

@@ -14,19 +14,19 @@ final class EtcdCalls implements ServerCalls.Servers<Endpoint> {
     /// The longest pause between attempts. It is short, so that a call succeeds soon after etcd has elected a leader.
     private static final Duration PAUSE_MAX = Duration.ofMillis(200);
 
-    private final Servers servers;
+    private final EtcdServers servers;
     private final @Nullable ServiceLookup lookup;
     private final Consumer<Endpoint> reconnect;
 
     private EtcdCalls(
-            Servers servers, @Nullable ServiceLookup lookup, Consumer<Endpoint> reconnect) {
+            EtcdServers servers, @Nullable ServiceLookup lookup, Consumer<Endpoint> reconnect) {
         this.servers = servers;
         this.lookup = lookup;
         this.reconnect = reconnect;
     }
 
     static ServerCalls<Endpoint> to(
-            Servers servers, EtcdSettings settings, TimeSource time, Consumer<Endpoint> reconnect) {
+            EtcdServers servers, EtcdSettings settings, TimeSource time, Consumer<Endpoint> reconnect) {
         ServiceRecords records = settings.records();
         ServiceLookup lookup = records == null ? null : new ServiceLookup(records, servers, time);
         return new ServerCalls<>(
@@ -54,7 +54,7 @@ final class EtcdCalls implements ServerCalls.Servers<Endpoint> {
     }
 
     @Override
-    public String whyNone() {
+    public String noServerMessage() {
         return "no etcd servers found in DNS SRV records";
     }
 }

@@ -14,12 +14,12 @@ import java.util.Optional;
 abstract class EtcdProvider implements DcsProvider {
 
     private final String section;
-    private final boolean assumed;
+    private final boolean isDefaultVersion;
 
-    /// @param assumed whether a URL without a scheme selects this API version
-    EtcdProvider(String section, boolean assumed) {
+    /// @param isDefaultVersion whether a URL without a scheme selects this API version
+    EtcdProvider(String section, boolean isDefaultVersion) {
         this.section = section;
-        this.assumed = assumed;
+        this.isDefaultVersion = isDefaultVersion;
     }
 
     abstract DistributedConfigStore open(EtcdSettings settings, KeyPaths paths, Context context);
@@ -36,7 +36,7 @@ abstract class EtcdProvider implements DcsProvider {
 
     @Override
     public final Optional<StoreUrl> url() {
-        return Optional.of(EtcdSettings.url(assumed));
+        return Optional.of(EtcdSettings.url(isDefaultVersion));
     }
 
     @Override

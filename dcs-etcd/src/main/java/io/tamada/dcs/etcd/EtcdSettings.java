@@ -108,14 +108,14 @@ record EtcdSettings(
                             .asSecret()
                             .asReloadable());
 
-    /// @param assumed whether a URL without a scheme selects this API version
-    static StoreUrl url(boolean assumed) {
+    /// @param isDefaultVersion whether a URL without a scheme selects this API version
+    static StoreUrl url(boolean isDefaultVersion) {
         return new StoreUrl(
                 Endpoint.DEFAULT_PORT,
                 "host",
                 false,
                 null,
-                assumed,
+                isDefaultVersion,
                 Set.of("host", "hosts", "url", "proxy", "srv", "srv_suffix"));
     }
 
@@ -196,7 +196,7 @@ record EtcdSettings(
                 }
             }
             if (found.isEmpty()) {
-                throw section.wrong("hosts", "is missing; set hosts, host, url, proxy or srv");
+                throw section.invalidSetting("hosts", "is missing; set hosts, host, url, proxy or srv");
             }
             return found;
         }
@@ -208,7 +208,7 @@ record EtcdSettings(
                         ? Endpoint.ofUrl(text, Endpoint.DEFAULT_PORT)
                         : Endpoint.parse(text, defaultPort);
             } catch (IllegalArgumentException e) {
-                throw section.wrong(
+                throw section.invalidSetting(
                         key, "'" + text.replaceAll("^(\\w+://)?.*@", "$1") + "' " + Errors.text(e));
             }
         }
@@ -221,7 +221,7 @@ record EtcdSettings(
                             : "https".equalsIgnoreCase(protocol);
             if (protocol != null
                     && !Set.of("http", "https").contains(protocol.toLowerCase(Locale.ROOT))) {
-                throw section.wrong("protocol", "'" + protocol + "' is not http or https");
+                throw section.invalidSetting("protocol", "'" + protocol + "' is not http or https");
             }
             return encrypted ? tls() : null;
         }
@@ -244,8 +244,8 @@ record EtcdSettings(
 
         /// Credentials in the URL take precedence.
         private @Nullable Login login(@Nullable String url) {
-            String user = section.exactly("username");
-            String password = section.exactly("password");
+            String user = section.verbatimText("username");
+            String password = section.verbatimText("password");
             String inUrl = url == null ? null : URI.create(url).getUserInfo();
             if (inUrl != null && inUrl.indexOf(':') > 0) {
                 user = inUrl.substring(0, inUrl.indexOf(':'));
@@ -255,7 +255,7 @@ record EtcdSettings(
                 return null;
             }
             if (password == null) {
-                throw section.wrong("password", "is required when username is set");
+                throw section.invalidSetting("password", "is required when username is set");
             }
             return new Login(user, password);
         }

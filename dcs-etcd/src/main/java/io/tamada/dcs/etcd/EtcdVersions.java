@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Asks the servers for their versions over HTTP, which also works with releases that have no gRPC.
-record EtcdVersions(Servers servers, @Nullable PemTls tls) implements ServerVersion.Query {
+record EtcdVersions(EtcdServers servers, @Nullable PemTls tls) implements ServerVersion.Query {
     /// etcd 2.0 responds in plain text.
     private static final Pattern VERSION =
             Pattern.compile("(?:\"etcdserver\": ?\"|^etcd v?)([0-9.]{3,12})");

@@ -31,49 +31,49 @@ final class KeyCache {
 
     /// The watch has delivered all events up to this revision. If it is open, it delivers later
     /// ones.
-    private long told;
+    private long delivered;
 
     private boolean open;
 
     /// The revision after this client's last write.
-    private long written;
+    private long lastWriteRevision;
 
     /// The revision in the latest response. The next fields hold the time of its request, and whether and until when the cache is known to be complete.
     private long answered;
 
-    private long answeredAt;
-    private boolean certain;
-    private long certainAt;
+    private long responseRequestedAt;
+    private boolean confirmed;
+    private long confirmedAt;
 
     /// Returns the revision after which the watch must resume; zero for the current one.
-    synchronized long known() {
-        return Math.max(revision, told);
+    synchronized long resumeRevision() {
+        return Math.max(revision, delivered);
     }
 
     /// Records that the watch is open and delivers the events after this revision.
-    synchronized void opened(long after) {
-        told = after;
+    synchronized void watchOpened(long after) {
+        delivered = after;
         open = true;
     }
 
-    synchronized void closed() {
+    synchronized void watchClosed() {
         open = false;
     }
 
     /// Clears the cache, because the intermediate events are no longer available.
-    synchronized void lost() {
+    synchronized void clear() {
         entries = Map.of();
         revision = 0;
-        told = 0;
+        delivered = 0;
         open = false;
-        certain = false;
+        confirmed = false;
     }
 
     /// Applies all events of one or more revisions.
-    synchronized void changed(List<Change> changes) {
-        boolean complete = revision >= told;
+    synchronized void applyEvents(List<Change> changes) {
+        boolean complete = revision >= delivered;
         Map<String, Entry> next = new HashMap<>(entries);
-        long last = told;
+        long last = delivered;
         for (Change change : changes) {
             last = Math.max(last, change.revision());
             if (change.revision() > revision) {
@@ -83,23 +83,23 @@ final class KeyCache {
                 }
             }
         }
-        told = last;
+        delivered = last;
         if (complete && last > revision) {
             entries = next;
             revision = last;
-            compare();
+            confirmIfCurrent();
         }
     }
 
     /// Records a full read.
     ///
-    /// @param known the result of [#known] before the read started
+    /// @param known the result of [#resumeRevision] before the read started
     /// @return false if etcd's revision went backwards, so that the watch must restart
-    synchronized boolean read(Collection<Entry> all, long asOf, long known, long askedAt) {
-        boolean setBack = asOf < known;
-        if (setBack) {
-            lost();
-            written = 0;
+    synchronized boolean recordRead(Collection<Entry> all, long asOf, long known, long askedAt) {
+        boolean wentBackwards = asOf < known;
+        if (wentBackwards) {
+            clear();
+            lastWriteRevision = 0;
         }
         if (asOf > revision) {
             Map<String, Entry> next = new HashMap<>();
@@ -108,37 +108,37 @@ final class KeyCache {
             revision = asOf;
         }
         answered(asOf, askedAt);
-        return !setBack;
+        return !wentBackwards;
     }
 
     /// Records a write by this client.
-    synchronized void wrote(long asOf, long askedAt) {
-        written = Math.max(written, asOf);
+    synchronized void recordWrite(long asOf, long askedAt) {
+        lastWriteRevision = Math.max(lastWriteRevision, asOf);
         answered(asOf, askedAt);
     }
 
     /// Records the server revision from a response.
     synchronized void answered(long asOf, long askedAt) {
         answered = asOf;
-        answeredAt = askedAt;
-        compare();
+        responseRequestedAt = askedAt;
+        confirmIfCurrent();
     }
 
-    private void compare() {
+    private void confirmIfCurrent() {
         if (revision == answered) {
-            certain = true;
-            certainAt = answeredAt;
+            confirmed = true;
+            confirmedAt = responseRequestedAt;
         }
     }
 
     /// Returns the cached keys, or null if they are not known to be complete.
     ///
     /// @param within the maximum time since the cache was last known to be complete
-    synchronized @Nullable List<Entry> told(long now, Duration within) {
+    synchronized @Nullable List<Entry> delivered(long now, Duration within) {
         return open
-                        && revision >= Math.max(told, written)
-                        && certain
-                        && now - certainAt < within.toNanos()
+                        && revision >= Math.max(delivered, lastWriteRevision)
+                        && confirmed
+                        && now - confirmedAt < within.toNanos()
                 ? List.copyOf(entries.values())
                 : null;
     }

@@ -16,14 +16,14 @@ final class ServiceLookup {
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
     private final ServiceRecords records;
-    private final Servers servers;
+    private final EtcdServers servers;
     private final TimeSource time;
     private final Executor threads = PlatformThreads.pool("etcd-dns");
-    private final AtomicReference<CountDownLatch> asking =
+    private final AtomicReference<CountDownLatch> currentLookup =
             new AtomicReference<>(new CountDownLatch(0));
     private volatile long askedAtNanos;
 
-    ServiceLookup(ServiceRecords records, Servers servers, TimeSource time) {
+    ServiceLookup(ServiceRecords records, EtcdServers servers, TimeSource time) {
         this.records = records;
         this.servers = servers;
         this.time = time;
@@ -33,22 +33,22 @@ final class ServiceLookup {
     /// Waits for the lookup if no server is known. Called before each request.
     void require(Deadline by) throws InterruptedException {
         if (servers.names().isEmpty()) {
-            CountDownLatch answered = ask();
+            CountDownLatch answered = startLookup();
             var _ = answered.await(by.remaining().toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
     /// Starts a lookup because no server responded.
     void noServerResponded() {
-        var _ = ask();
+        var _ = startLookup();
     }
 
-    private CountDownLatch ask() {
-        CountDownLatch before = asking.get();
+    private CountDownLatch startLookup() {
+        CountDownLatch before = currentLookup.get();
         boolean due = time.nanos() - askedAtNanos >= PAUSE.toNanos();
         CountDownLatch now = new CountDownLatch(1);
-        if (before.getCount() > 0 || !due || !asking.compareAndSet(before, now)) {
-            return asking.get();
+        if (before.getCount() > 0 || !due || !currentLookup.compareAndSet(before, now)) {
+            return currentLookup.get();
         }
         askedAtNanos = time.nanos();
         threads.execute(() -> {

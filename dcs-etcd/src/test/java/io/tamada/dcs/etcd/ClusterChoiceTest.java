@@ -30,11 +30,11 @@ class ClusterChoiceTest {
 
     private boolean accepts(Endpoint server, long id) {
         var addresses = new ClusterChoice.Addresses(configured, discovered, failed::contains);
-        return choice.objection(server, id, addresses) == null;
+        return choice.checkClusterId(server, id, addresses) == null;
     }
 
     @Test
-    void oneServerOfThreeIsNotUsedEvenIfTheOthersAreUnreachable() {
+    void one_server_of_three_is_not_used_even_if_the_others_are_unreachable() {
         assertThat(accepts(THREE, OLD)).isTrue();
         failed.addAll(List.of(ONE, TWO));
 
@@ -46,7 +46,7 @@ class ClusterChoiceTest {
     }
 
     @Test
-    void aServerThatWasRestoredAloneIsUsedOnceTheLostOnesAreRemoved() {
+    void a_server_that_was_restored_alone_is_used_once_the_lost_ones_are_removed() {
         assertThat(accepts(ONE, OLD)).isTrue();
         assertThat(accepts(ONE, NEW)).isFalse();
 
@@ -58,7 +58,7 @@ class ClusterChoiceTest {
     }
 
     @Test
-    void aLoneServerThatRespondedFirstIsLeftForTheMajority() {
+    void the_client_switches_from_a_lone_first_server_to_the_majority() {
         discovered = List.of(at("127.0.0.1"));
         assertThat(accepts(ONE, OLD)).isTrue();
         assertThat(accepts(TWO, NEW)).isFalse();
@@ -67,7 +67,7 @@ class ClusterChoiceTest {
     }
 
     @Test
-    void aClusterThatIsRestoredOnNewHostsUnderItsNameIsUsed() {
+    void a_cluster_that_is_restored_on_new_hosts_under_its_name_is_used() {
         discovered = List.of(at("127.0.0.1"), at("127.0.0.2"), at("127.0.0.3"));
         discovered.forEach(server -> assertThat(accepts(server, OLD)).isTrue());
 
@@ -79,7 +79,7 @@ class ClusterChoiceTest {
     }
 
     @Test
-    void theOnlyConfiguredServerIsNotFollowedOutOfAClusterThatWorks() {
+    void the_client_stays_with_a_working_cluster_when_its_only_configured_server_leaves() {
         configured = List.of(ONE);
         discovered = List.of(at("127.0.0.2"), at("127.0.0.3"));
         assertThat(accepts(ONE, OLD)).isTrue();
@@ -89,7 +89,7 @@ class ClusterChoiceTest {
     }
 
     @Test
-    void discoveredServersAloneCannotChangeTheCluster() {
+    void discovered_servers_alone_cannot_change_the_cluster() {
         configured = List.of(ONE);
         discovered = List.of(at("127.0.0.2"), at("127.0.0.3"));
         assertThat(accepts(ONE, OLD)).isTrue();
@@ -99,14 +99,14 @@ class ClusterChoiceTest {
     }
 
     @Test
-    void aServerWithAnIpv4AndAnIpv6AddressCountsOnce() {
+    void a_server_with_an_ipv4_and_an_ipv6_address_counts_once() {
         configured = List.of(at("localhost", "127.0.0.1"), at("localhost", "::1"));
         assertThat(accepts(configured.getFirst(), OLD)).isTrue();
         assertThat(accepts(configured.getFirst(), NEW)).isTrue();
     }
 
     @Test
-    void theOnlyServerWithAnIpv6AddressIsNoMajority() {
+    void the_only_server_with_an_ipv6_address_is_no_majority() {
         configured = List.of(at("127.0.0.1"), at("127.0.0.2"), at("::1"));
         assertThat(accepts(configured.getFirst(), OLD)).isTrue();
         assertThat(accepts(configured.getLast(), NEW)).isFalse();

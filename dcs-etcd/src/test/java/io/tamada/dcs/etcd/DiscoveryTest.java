@@ -18,11 +18,11 @@ class DiscoveryTest {
     private static final Endpoint THREE = new Endpoint("three", 2379);
 
     private final ManualTime time = new ManualTime();
-    private final Servers servers = new Servers(List.of(ONE), false, time);
+    private final EtcdServers servers = new EtcdServers(List.of(ONE), false, time);
     private final Discovery discovery = new Discovery(servers, true, time);
 
     private void answered(Endpoint server, Discovery.MemberList list) throws InterruptedException {
-        discovery.answered(server, list, Deadline.after(time, Duration.ofMillis(10)));
+        discovery.recordResponse(server, list, Deadline.after(time, Duration.ofMillis(10)));
     }
 
     private void awaitLearned(Endpoint from, Endpoint member) {
@@ -35,7 +35,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aListThatTakesLongerThanTheCallIsStillUsed() throws Exception {
+    void a_list_that_takes_longer_than_the_call_is_still_used() throws Exception {
         CountDownLatch callEnded = new CountDownLatch(1);
         answered(
                 ONE,
@@ -48,7 +48,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aFailedRequestIsRetriedLongBeforeTheNextRefresh() {
+    void a_failed_request_is_retried_long_before_the_next_refresh() {
         AtomicInteger requests = new AtomicInteger();
         Discovery.MemberList failsOnce =
                 _ -> requests.getAndIncrement() == 0 ? List.of() : List.of("http://two:2379");
@@ -65,7 +65,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void theListIsRefreshedPeriodically() {
+    void the_list_is_refreshed_periodically() {
         awaitLearned(ONE, TWO);
         time.advance(Discovery.REFRESH_INTERVAL);
         awaitLearned(ONE, THREE);
@@ -73,7 +73,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void theListIsRefreshedWhenAnotherServerTakesOver() {
+    void the_list_is_refreshed_when_another_server_takes_over() {
         awaitLearned(ONE, TWO);
         time.advance(Discovery.RETRY_INTERVAL);
         awaitLearned(TWO, THREE);

@@ -113,7 +113,7 @@ class Etcd2AccessTest {
     }
 
     @Test
-    void a_user_proves_himself_and_a_wrong_password_is_named_without_being_shown()
+    void a_user_logs_in_and_a_wrong_password_is_reported_without_being_shown()
             throws Exception {
         EtcdServer server = server();
         administer(server, "users/root", "{\"user\":\"root\",\"password\":\"admin-secret\"}");
@@ -165,7 +165,7 @@ class Etcd2AccessTest {
     }
 
     @Test
-    void servers_and_clients_show_certificates() throws Exception {
+    void tls_verifies_both_server_and_client_certificates() throws Exception {
         EtcdCertificates tls = EtcdCertificates.in(Objects.requireNonNull(folder));
         EtcdServer server = server(tls.server());
         assertThat(readShortly(store(server, tls.nobody()))).isInstanceOf(ReadResult.Unknown.class);
@@ -176,7 +176,7 @@ class Etcd2AccessTest {
     }
 
     @Test
-    void a_server_without_this_version_is_told_from_one_that_is_silent() throws Exception {
+    void a_server_without_the_v2_api_is_reported_with_the_fix() throws Exception {
         EtcdServer server = server("--enable-v2=false");
         assertThat(((ReadResult.Unknown) read(store(server, Map.of()))).problem())
                 .contains("--enable-v2")

@@ -86,7 +86,7 @@ class Etcd2HttpTest {
     /// etcd omits `ttl` between a key's expiry and its removal. A key that seemed to have lost its
     /// lease would make the members wait for a whole `ttl` again.
     @Test
-    void aKeyThatIsAboutToBeRemovedKeepsItsLease() throws Exception {
+    void a_key_that_is_about_to_be_removed_keeps_its_lease() throws Exception {
         AtomicReference<Response> response = new AtomicReference<>(LEADER);
         serve(response::get);
         try (DistributedConfigStore store = store()) {
@@ -98,7 +98,7 @@ class Etcd2HttpTest {
     }
 
     @Test
-    void aSlowResponseIsUsedAfterTheOtherServerHasBeenAsked() throws Exception {
+    void a_slow_response_is_used_after_the_other_server_has_been_asked() throws Exception {
         AtomicInteger requests = new AtomicInteger();
         Supplier<Response> onlyTheFirstIsAnswered =
                 () -> {
@@ -117,7 +117,7 @@ class Etcd2HttpTest {
 
     @ParameterizedTest
     @ValueSource(ints = {404, 429, 500, 503})
-    void aReadPassesOverAServerThatRespondsWithErrors(int status) throws Exception {
+    void a_read_passes_over_a_server_that_responds_with_errors(int status) throws Exception {
         serve(() -> new Response(status, "no"));
         serve(() -> LEADER);
         try (DistributedConfigStore store = store()) {
@@ -127,7 +127,7 @@ class Etcd2HttpTest {
 
     @ParameterizedTest
     @ValueSource(ints = {429, 500})
-    void aFailedWriteIsNotRepeatedAndTheNextGoesToAnotherServer(int status) throws Exception {
+    void a_failed_write_is_not_repeated_and_the_next_goes_to_another_server(int status) throws Exception {
         AtomicInteger requests = new AtomicInteger();
         Supplier<Response> theFirstFails =
                 () -> requests.incrementAndGet() == 1 ? new Response(status, "no") : LEADER;
@@ -149,7 +149,7 @@ class Etcd2HttpTest {
 
     /// An empty cluster would have no leader.
     @Test
-    void aListingThatCannotBeParsedIsNoEmptyCluster() throws Exception {
+    void a_listing_that_cannot_be_parsed_is_no_empty_cluster() throws Exception {
         String member = "{\"key\":\"%s\",\"value\":\"\"}".formatted(PATHS.absolute("members/a"));
         String tooManyValues =
                 "{\"node\":{\"key\":\"%s\",\"nodes\":[%s]}}"

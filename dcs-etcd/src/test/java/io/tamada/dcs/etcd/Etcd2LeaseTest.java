@@ -59,7 +59,7 @@ class Etcd2LeaseTest {
     }
 
     @Test
-    void a_renewal_whose_answer_was_lost_is_refused_only_when_the_key_says_so() throws Exception {
+    void a_renewal_after_a_lost_response_is_refused_only_if_the_key_confirms_it() throws Exception {
         server.canBeRead(false);
         server.losesAnswer();
         assertThat(store.renewLeader(new LeaseRenewal(held, TTL), shortly()))
@@ -73,7 +73,7 @@ class Etcd2LeaseTest {
     }
 
     @Test
-    void another_ttl_that_is_asked_for_meanwhile_does_not_lengthen_the_lease() throws Exception {
+    void a_concurrent_ttl_change_does_not_lengthen_the_granted_lease() throws Exception {
         server.beforeAnswer(() -> {
             try {
                 store.keepSession(TTL.multipliedBy(3), soon());

@@ -10,6 +10,6 @@ class Etcd2OnRelease35Test extends Etcd2ContractTest {
 
     @Override
     protected EtcdServer server(Path folder) throws Exception {
-        return EtcdServer.single(folder).using(Unpacked.etcd("etcd-3.5"));
+        return EtcdServer.single(folder).using(InstalledServers.etcd("etcd-3.5"));
     }
 }

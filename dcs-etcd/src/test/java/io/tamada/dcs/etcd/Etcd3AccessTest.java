@@ -110,7 +110,7 @@ class Etcd3AccessTest {
     }
 
     @Test
-    void a_user_with_rights_on_our_keys_is_enough() throws Exception {
+    void permissions_on_the_cluster_keys_are_sufficient() throws Exception {
         EtcdServer server = withUsers();
         Etcd3Store store = store(server, login("tamada", "open-sesame"));
         Set<Hint> heard = ConcurrentHashMap.newKeySet();
@@ -135,7 +135,7 @@ class Etcd3AccessTest {
 
     /// The server keeps tokens in memory, so that a restart ends them all as time would.
     @Test
-    void a_token_that_is_not_known_any_more_is_replaced() throws Exception {
+    void an_invalid_token_is_replaced() throws Exception {
         EtcdServer server = withUsers();
         Etcd3Store store = store(server, login("tamada", "open-sesame"));
         Set<Hint> heard = ConcurrentHashMap.newKeySet();
@@ -176,7 +176,7 @@ class Etcd3AccessTest {
     }
 
     @Test
-    void a_wrong_password_is_named_without_being_shown() throws Exception {
+    void a_wrong_password_is_reported_without_being_shown() throws Exception {
         EtcdServer server = withUsers();
         Etcd3Store store = store(server, login("tamada", "close-sesame"));
         Range range = store.range(soon());
@@ -193,7 +193,7 @@ class Etcd3AccessTest {
     }
 
     @Test
-    void another_password_counts_without_a_new_store() throws Exception {
+    void a_new_password_takes_effect_without_a_restart() throws Exception {
         EtcdServer server = withUsers();
         Etcd3Store store = store(server, login("tamada", "close-sesame"));
         assertThat(store.range(soon())).isInstanceOf(Range.Unknown.class);
@@ -231,7 +231,7 @@ class Etcd3AccessTest {
     }
 
     @Test
-    void servers_and_clients_show_certificates() throws Exception {
+    void tls_verifies_both_server_and_client_certificates() throws Exception {
         EtcdCertificates tls = EtcdCertificates.in(Objects.requireNonNull(folder));
         EtcdServer running = server(tls.server());
         Etcd3Store store = store(running, tls.trusting(tls.authority().ca()));
@@ -242,7 +242,7 @@ class Etcd3AccessTest {
     }
 
     @Test
-    void certificates_that_are_renewed_count_without_a_restart() throws Exception {
+    void renewed_certificates_take_effect_without_a_restart() throws Exception {
         Path own = Objects.requireNonNull(folder);
         EtcdCertificates tls = EtcdCertificates.in(own);
         EtcdServer running = server(tls.server());

@@ -39,7 +39,7 @@ class Etcd3FaultsTest extends EtcdFaultsContract {
     }
 
     @Test
-    void a_server_that_has_lost_the_others_is_not_listened_to() throws Exception {
+    void the_watch_reports_a_lost_connection_when_its_server_loses_quorum() throws Exception {
         List<? extends ServerProcess> servers = servers();
         Etcd3Store store =
                 closing(
@@ -62,7 +62,7 @@ class Etcd3FaultsTest extends EtcdFaultsContract {
     }
 
     @Test
-    void from_the_hint_about_the_connection_on_every_change_is_heard() throws Exception {
+    void every_change_after_the_connection_hint_is_delivered() throws Exception {
         ServerProcess server = closing(single(folder())).start().serving();
         ConfigDocument section = Stores.section(List.of(server.port()));
         Etcd3Store writer = closing(Stores.keys(PATHS, section));

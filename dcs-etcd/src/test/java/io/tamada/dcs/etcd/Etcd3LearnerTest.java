@@ -30,7 +30,7 @@ class Etcd3LearnerTest {
     }
 
     @Test
-    void aLearnerIsNotDiscoveredAndAConfiguredOneIsPassedOver(@TempDir Path folder)
+    void a_learner_is_not_discovered_and_a_configured_one_is_passed_over(@TempDir Path folder)
             throws Exception {
         try (EtcdServer voter = EtcdServer.single(folder).start().serving();
                 EtcdServer learner = voter.addLearner(folder).start().serving();
@@ -57,12 +57,12 @@ class Etcd3LearnerTest {
 
     private static boolean isListed(ManagedChannel channel, EtcdServer server)
             throws InterruptedException {
-        return Unary.call(
+        return UnaryCall.call(
                                 channel,
                                 ClusterGrpc.getMemberListMethod(),
                                 MemberListRequest.getDefaultInstance(),
                                 soon())
-                        instanceof Unary.Result.Answer<MemberListResponse>(MemberListResponse list)
+                        instanceof UnaryCall.Result.Success<MemberListResponse>(MemberListResponse list)
                 && list.getMembersList().stream()
                         .anyMatch(member ->
                                 member.getClientURLsList()

@@ -94,8 +94,8 @@ class Etcd3ServersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"etcd", "etcd-3.5"})
-    void theGrpcProxyRenewsALeaseOnlyOnRequest(String release) throws Exception {
-        Path etcd = Unpacked.etcd(release);
+    void the_grpc_proxy_renews_a_lease_only_on_request(String release) throws Exception {
+        Path etcd = InstalledServers.etcd(release);
         int port = FreePorts.next();
         run(
                 etcd.toString(),
@@ -118,7 +118,7 @@ class Etcd3ServersTest {
 
     /// With a short `retry_timeout`, no attempt lasts long enough to close the connection.
     @Test
-    void theWatchMovesToTheServerThatResponds() throws Exception {
+    void the_watch_moves_to_the_server_that_responds() throws Exception {
         List<EtcdServer> servers = three();
         EtcdServer first = servers.getLast();
         Etcd3Store store = store(first.port(), servers.getFirst().port());
@@ -141,20 +141,20 @@ class Etcd3ServersTest {
     }
 
     @Test
-    void aWritePassesOverAServerWithoutALeader() throws Exception {
+    void a_write_passes_over_a_server_without_a_leader() throws Exception {
         List<EtcdServer> servers = three();
         EtcdServer alone = servers.getLast();
         servers.subList(0, 2).forEach(EtcdServer::kill);
         Eventually.await(
                 "it has no leader",
                 () -> alone.get("/metrics").contains("\netcd_server_has_leader 0\n"));
-        Etcd3Store store = store(alone.port(), single(Unpacked.etcd("etcd")).port());
+        Etcd3Store store = store(alone.port(), single(InstalledServers.etcd("etcd")).port());
         assertThat(store.put(KEY, "a", Precondition.absent(), null, within(60)).isApplied())
                 .isTrue();
     }
 
     @Test
-    void aRenewalByAStalledFormerLeaderDoesNotCount() throws Exception {
+    void a_renewal_by_a_stalled_former_leader_is_not_accepted() throws Exception {
         List<EtcdServer> servers = three();
         EtcdServer former = servers.getFirst();
         List<EtcdServer> others = servers.subList(1, 3);
@@ -197,7 +197,7 @@ class Etcd3ServersTest {
         List<String> command =
                 new ArrayList<>(
                         List.of(
-                                Unpacked.program("strace", "bin/strace").toString(),
+                                InstalledServers.program("strace", "bin/strace").toString(),
                                 "-f",
                                 "--attach=" + pid,
                                 "--trace=write",
@@ -218,7 +218,7 @@ class Etcd3ServersTest {
 
     /// Debian has no etcd 3.6, so a script adds its version and its refusal to an earlier one.
     @Test
-    void theTestKitStartsAReleaseWithoutTheV2Api() throws Exception {
+    void the_test_kit_starts_a_release_without_the_v2_api() throws Exception {
         Path script =
                 Files.writeString(
                         folder.resolve("etcd-3.6"),
@@ -230,7 +230,7 @@ class Etcd3ServersTest {
                             *) exec '%s' "$@" ;;
                         esac
                         """
-                                .formatted(Unpacked.etcd("etcd")));
+                                .formatted(InstalledServers.etcd("etcd")));
         assertThat(script.toFile().setExecutable(true)).isTrue();
         assertThat(store(single(script).port()).range(within(60))).isInstanceOf(Range.Seen.class);
     }

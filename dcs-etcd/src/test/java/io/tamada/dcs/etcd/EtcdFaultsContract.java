@@ -56,7 +56,7 @@ abstract class EtcdFaultsContract extends DcsFaultsContract {
     }
 
     @Test
-    void the_other_servers_are_found_through_one() throws Exception {
+    void the_other_servers_are_discovered_from_one() throws Exception {
         List<? extends ServerProcess> servers = servers();
         ConfigDocument one =
                 ConfigDocument.of(Map.of("host", "127.0.0.1:" + servers.getFirst().port()));

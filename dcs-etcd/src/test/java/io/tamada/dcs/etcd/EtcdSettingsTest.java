@@ -20,14 +20,14 @@ class EtcdSettingsTest {
     }
 
     @Test
-    void aHostMayHaveAnUnderscoreOrBeAnIpv6AddressWithoutBrackets() {
+    void a_host_may_have_an_underscore_or_be_an_ipv6_address_without_brackets() {
         assertThat(settings(Map.of("hosts", "db_1:1, ::1:2, [::1]:3")).endpoints())
                 .containsExactly(
                         new Endpoint("db_1", 1), new Endpoint("::1", 2), new Endpoint("::1", 3));
     }
 
     @Test
-    void serversAreGivenInSeveralWays() {
+    void servers_are_given_in_several_ways() {
         assertThat(settings(Map.of("hosts", "a:1, b ,[::1]:3")).endpoints())
                 .containsExactly(
                         new Endpoint("a", 1), new Endpoint("b", 2379), new Endpoint("::1", 3));
@@ -40,7 +40,7 @@ class EtcdSettingsTest {
     }
 
     @Test
-    void serversMayBeNamedByDns() {
+    void servers_may_be_named_by_dns() {
         EtcdSettings named =
                 settings(Map.of("srv", "example.org", "srv_suffix", "blue", "host", "ignored"));
         assertThat(named.endpoints()).isEmpty();
@@ -51,14 +51,14 @@ class EtcdSettingsTest {
     }
 
     @Test
-    void aProxyIsTheOnlyServer() {
+    void a_proxy_is_the_only_server() {
         assertThat(settings(Map.of("proxy", "http://a:5")).discovers()).isFalse();
         assertThat(settings(Map.of("hosts", "a", "use_proxies", "on")).discovers()).isFalse();
         assertThat(settings(Map.of("hosts", "a")).discovers()).isTrue();
     }
 
     @Test
-    void aUrlMayCarryUserAndPassword() {
+    void a_url_may_carry_user_and_password() {
         EtcdSettings.Login login =
                 Objects.requireNonNull(settings(Map.of("url", "http://u:p@a:5")).login());
         assertThat(login.user()).isEqualTo("u");
@@ -74,7 +74,7 @@ class EtcdSettingsTest {
                 "u:pa/ss@a:5",
                 "u:pa//ss@a:5"
             })
-    void aWrongUrlIsShownWithoutItsPassword(String url) {
+    void a_wrong_url_is_shown_without_its_password(String url) {
         for (String key : List.of("url", "hosts")) {
             assertThatThrownBy(() -> settings(Map.of(key, url)))
                     .hasMessageContaining("a:5' is not a valid host:port")
@@ -92,7 +92,7 @@ class EtcdSettingsTest {
         "protocol, 'gopher', etcd3.protocol",
         "username, 'u', etcd3.password",
     })
-    void aWrongValueIsNamedWithItsPlace(String key, String value, String place) {
+    void an_invalid_value_is_reported_with_its_setting(String key, String value, String place) {
         Map<String, Object> section = new HashMap<>(Map.of("host", "a"));
         section.put(key, value);
         assertThatThrownBy(() -> settings(section))
@@ -101,7 +101,7 @@ class EtcdSettingsTest {
     }
 
     @Test
-    void filesOfTlsMustBeThere() {
+    void tls_files_must_exist() {
         assertThatThrownBy(() ->
                         settings(
                                 Map.of(
@@ -115,7 +115,7 @@ class EtcdSettingsTest {
     }
 
     @Test
-    void everySettingThatIsReadIsDescribed() {
+    void every_setting_that_is_read_is_described() {
         assertThat(EtcdSettings.DESCRIBED.stream().map(s -> s.name()))
                 .contains("hosts", "host", "port", "url", "proxy", "use_proxies", "protocol")
                 .contains("cacert", "cert", "key", "username", "password");

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class EtcdVersionsTest {
     @Test
-    void aServerThatIsTooOldIsNamed(@TempDir Path folder) throws Exception {
+    void a_server_that_is_too_old_is_reported(@TempDir Path folder) throws Exception {
         try (EtcdServer server =
                         EtcdServer.single(folder)
-                                .using(Unpacked.etcd("etcd-3.3"))
+                                .using(InstalledServers.etcd("etcd-3.3"))
                                 .start()
                                 .serving();
                 var store =

@@ -35,7 +35,7 @@ class ForeignKeysTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1", "35, 1000000", "5001, 1"})
-    void theKeysOfTheClusterAreReadWithoutIt(int count, int bytes, @TempDir Path folder)
+    void the_cluster_is_read_without_the_keys_of_other_clients(int count, int bytes, @TempDir Path folder)
             throws Exception {
         List<String> own = List.of("config", "leader", "members/a", "optime/leader", "upgrade");
         KeyPaths paths = KeyPaths.of("/service", "demo", null);
@@ -60,7 +60,7 @@ class ForeignKeysTest {
     }
 
     @Test
-    void theV2ApiReadsTheClusterWithoutIt(@TempDir Path folder) throws Exception {
+    void the_v2_api_reads_the_cluster_without_the_keys_of_other_clients(@TempDir Path folder) throws Exception {
         KeyPaths paths = KeyPaths.of("/service", "demo", null);
         try (EtcdServer etcd = EtcdServer.single(folder, "--unsafe-no-fsync").start().serving();
                 Etcd2Http http =
@@ -72,7 +72,7 @@ class ForeignKeysTest {
                 values.put((i % 2 == 0 ? "backups/" : "dump") + i, "x".repeat(900_000));
             }
             for (var each : values.entrySet()) {
-                String path = Etcd2Http.keys(paths.absolute(each.getKey()));
+                String path = Etcd2Http.keyUrlPath(paths.absolute(each.getKey()));
                 assertThat(http.write("PUT", path, Map.of(), each.getValue(), soon()))
                         .isInstanceOfSatisfying(
                                 Etcd2Reply.Answered.class, put -> assertThat(put.isOk()).isTrue());

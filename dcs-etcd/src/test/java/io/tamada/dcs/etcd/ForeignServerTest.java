@@ -26,7 +26,7 @@ class ForeignServerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void theSecondIsNamedAndNotUsed(int version, @TempDir Path one, @TempDir Path two)
+    void a_server_of_another_cluster_is_reported_and_not_used(int version, @TempDir Path one, @TempDir Path two)
             throws Exception {
         KeyPaths paths = KeyPaths.of("/service", "demo", null);
         Duration ttl = Duration.ofSeconds(30);

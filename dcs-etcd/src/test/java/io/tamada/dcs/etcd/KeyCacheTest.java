@@ -37,66 +37,66 @@ class KeyCacheTest {
     }
 
     private @Nullable List<Entry> told(long now) {
-        return cache.told(now, WITHIN);
+        return cache.delivered(now, WITHIN);
     }
 
     /// All keys were read in this state, at time 0; the watch is open.
     private void upToDate(long revision, Entry... entries) {
-        assertThat(cache.read(List.of(entries), revision, cache.known(), 0)).isTrue();
-        cache.opened(cache.known());
+        assertThat(cache.recordRead(List.of(entries), revision, cache.resumeRevision(), 0)).isTrue();
+        cache.watchOpened(cache.resumeRevision());
     }
 
     @Test
-    void what_the_watch_tells_is_entered() {
+    void watch_events_update_the_cache() {
         upToDate(10, entry("leader", 9), entry("sync", 10));
-        cache.changed(List.of(gone("leader", 11), gone("sync", 11), put("config", 11)));
+        cache.applyEvents(List.of(gone("leader", 11), gone("sync", 11), put("config", 11)));
         assertThat(told(1)).containsExactly(entry("config", 11));
     }
 
     @Test
-    void nothing_is_known_without_a_read_or_without_a_watch() {
+    void the_cache_needs_both_a_read_and_an_open_watch() {
         assertThat(told(0)).isNull();
-        cache.opened(5);
-        cache.changed(List.of(put("leader", 6)));
+        cache.watchOpened(5);
+        cache.applyEvents(List.of(put("leader", 6)));
         assertThat(told(0)).isNull();
         upToDate(6, entry("leader", 6));
         assertThat(told(0)).isNotNull();
-        cache.closed();
+        cache.watchClosed();
         assertThat(told(0)).isNull();
     }
 
     @Test
-    void a_read_that_an_event_has_overtaken_is_not_enough() {
-        cache.opened(5);
-        long known = cache.known();
-        cache.changed(List.of(put("leader", 7)));
-        assertThat(cache.read(List.of(), 6, known, 0)).isTrue();
+    void a_read_older_than_a_delivered_event_does_not_complete_the_cache() {
+        cache.watchOpened(5);
+        long known = cache.resumeRevision();
+        cache.applyEvents(List.of(put("leader", 7)));
+        assertThat(cache.recordRead(List.of(), 6, known, 0)).isTrue();
         assertThat(told(0)).isNull();
-        cache.changed(List.of(put("leader", 8)));
+        cache.applyEvents(List.of(put("leader", 8)));
         assertThat(told(0)).as("whatever else was in state 7").isNull();
         upToDate(8, entry("leader", 8));
         assertThat(told(0)).isNotNull();
     }
 
     @Test
-    void an_event_that_a_read_has_overtaken_changes_nothing() {
+    void an_event_older_than_the_last_read_is_ignored() {
         upToDate(10);
-        assertThat(cache.read(List.of(entry("leader", 12)), 12, 10, 1)).isTrue();
-        cache.changed(List.of(put("leader", 11)));
+        assertThat(cache.recordRead(List.of(entry("leader", 12)), 12, 10, 1)).isTrue();
+        cache.applyEvents(List.of(put("leader", 11)));
         assertThat(told(1)).containsExactly(entry("leader", 12));
     }
 
     @Test
-    void what_we_have_written_ourselves_is_waited_for() {
+    void the_cache_is_not_used_until_it_includes_our_own_write() {
         upToDate(10);
-        cache.wrote(11, 1);
+        cache.recordWrite(11, 1);
         assertThat(told(1)).isNull();
-        cache.changed(List.of(put("status", 11)));
+        cache.applyEvents(List.of(put("status", 11)));
         assertThat(told(1)).containsExactly(entry("status", 11));
     }
 
     @Test
-    void an_answer_in_the_same_state_shows_that_nothing_was_missed() {
+    void a_response_at_the_cached_revision_confirms_the_cache() {
         upToDate(10);
         assertThat(told(99)).isNotNull();
         assertThat(told(100)).isNull();
@@ -104,18 +104,18 @@ class KeyCacheTest {
         assertThat(told(149)).isNotNull();
         cache.answered(11, 140);
         assertThat(told(150)).as("something was changed, and not told yet").isNull();
-        cache.changed(List.of(put("status", 11)));
+        cache.applyEvents(List.of(put("status", 11)));
         assertThat(told(150)).isNotNull();
     }
 
     @Test
-    void a_store_that_was_set_back_is_followed_from_there() {
+    void the_cache_restarts_when_the_revision_goes_backwards() {
         upToDate(10, entry("leader", 10));
-        cache.wrote(10, 0);
-        assertThat(cache.read(List.of(entry("leader", 3)), 4, cache.known(), 1)).isFalse();
+        cache.recordWrite(10, 0);
+        assertThat(cache.recordRead(List.of(entry("leader", 3)), 4, cache.resumeRevision(), 1)).isFalse();
         assertThat(told(1)).isNull();
-        assertThat(cache.known()).isEqualTo(4);
-        cache.opened(4);
+        assertThat(cache.resumeRevision()).isEqualTo(4);
+        cache.watchOpened(4);
         assertThat(told(1)).containsExactly(entry("leader", 3));
     }
 
@@ -123,7 +123,7 @@ class KeyCacheTest {
     /// mirror tells is always a state that the store was in, and no older than our last write.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void it_never_tells_a_state_that_never_was(long seed) {
+    void the_cache_never_returns_a_state_that_did_not_exist(long seed) {
         Random random = new Random(seed);
         // At their numbers; the first is 1.
         List<Map<String, Entry>> states = new ArrayList<>(List.of(Map.of(), Map.of()));
@@ -133,7 +133,7 @@ class KeyCacheTest {
         int delivered = 0;
         int tellings = 0;
         long ours = 1;
-        cache.opened(now);
+        cache.watchOpened(now);
         for (int step = 0; step < 5_000; step++) {
             switch (random.nextInt(8)) {
                 case 0, 1, 2 -> {
@@ -149,26 +149,26 @@ class KeyCacheTest {
                     newest.put(Set.copyOf(next.values()), now);
                     events.add(change);
                     if (random.nextInt(4) == 0) {
-                        cache.wrote(now, step);
+                        cache.recordWrite(now, step);
                         ours = now;
                     }
                 }
                 case 3, 4, 5 -> {
                     if (delivered < events.size()) {
-                        cache.changed(List.of(events.get(delivered++)));
+                        cache.applyEvents(List.of(events.get(delivered++)));
                     }
                 }
                 case 6 -> {
-                    long known = cache.known();
+                    long known = cache.resumeRevision();
                     long asOf = known + random.nextLong(now - known + 1);
                     var all = states.get((int) asOf).values();
-                    assertThat(cache.read(all, asOf, known, step)).isTrue();
+                    assertThat(cache.recordRead(all, asOf, known, step)).isTrue();
                 }
                 default -> {
                     if (random.nextBoolean()) {
-                        cache.closed();
-                        delivered = (int) cache.known() - 1;
-                        cache.opened(cache.known());
+                        cache.watchClosed();
+                        delivered = (int) cache.resumeRevision() - 1;
+                        cache.watchOpened(cache.resumeRevision());
                     }
                     cache.answered(1 + random.nextLong(now), step);
                 }

@@ -37,7 +37,7 @@ class ServerCertificateTest {
     }
 
     @Test
-    void aCertificateForAnotherHostNeedsVerifyHostnameOff() throws Exception {
+    void a_certificate_for_another_host_needs_verify_hostname_off() throws Exception {
         String stranger = Certificates.authority(folder.resolve("stranger")).ca().toString();
         try (EtcdServer server = start(authority.sign("localhost", "other.example"))) {
             expect(false, server, "localhost", Map.of());
@@ -57,7 +57,7 @@ class ServerCertificateTest {
     }
 
     @Test
-    void aCommonNameAloneIsAcceptedUnlessThatIsTurnedOff() throws Exception {
+    void a_common_name_alone_is_accepted_unless_that_is_turned_off() throws Exception {
         try (EtcdServer server = start(authority.signCommonName("localhost"))) {
             expect(true, server, "localhost", Map.of());
             expect(true, server, "localhost", Map.of(COMMON_NAME, true));
@@ -66,7 +66,7 @@ class ServerCertificateTest {
     }
 
     @Test
-    void aCommonNameBesideAnAddressIsAcceptedOnlyByDefault() throws Exception {
+    void a_common_name_beside_an_address_is_accepted_only_by_default() throws Exception {
         try (EtcdServer server = start(authority.sign("localhost", "127.0.0.1"))) {
             expect(true, server, "localhost", Map.of());
             expect(false, server, "localhost", Map.of(COMMON_NAME, true));

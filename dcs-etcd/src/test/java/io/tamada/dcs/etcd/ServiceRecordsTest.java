@@ -33,7 +33,7 @@ class ServiceRecordsTest {
     }
 
     @Test
-    void serversComeInTheOrderOfTheirPriority() {
+    void servers_come_in_the_order_of_their_priority() {
         names.put(
                 "_etcd-client._tcp.example.org",
                 new Service(20, 2379, "b.example.org"),
@@ -48,7 +48,7 @@ class ServiceRecordsTest {
     }
 
     @Test
-    void theServiceWithTlsComesFirst() {
+    void the_service_with_tls_comes_first() {
         names.put("_etcd-client._tcp.example.org", new Service(0, 1, "plain"));
         names.put("_etcd-client-ssl._tcp.example.org", new Service(0, 2, "tls"));
         assertThat(records(null).find())
@@ -56,7 +56,7 @@ class ServiceRecordsTest {
     }
 
     @Test
-    void aSuffixTellsServicesOfOneDomainApart() {
+    void a_suffix_tells_services_of_one_domain_apart() {
         names.put("_etcd-client._tcp.example.org", new Service(0, 1, "one"));
         names.put("_etcd-client-blue._tcp.example.org", new Service(0, 2, "two"));
         assertThat(records("blue").find())
@@ -64,15 +64,15 @@ class ServiceRecordsTest {
     }
 
     @Test
-    void aDomainWithoutRecordsHasNoServers() {
+    void a_domain_without_records_has_no_servers() {
         assertThat(records(null).find()).isNull();
     }
 
     @Test
     @Tag("slow")
-    void serversThatMoveAreFoundWhereTheyAre() {
+    void moved_servers_are_found_at_their_new_addresses() {
         names.put("_etcd._tcp.example.org", new Service(0, 1, "127.0.0.1"));
-        Servers servers = new Servers(List.of(), false, Stores.TIME);
+        EtcdServers servers = new EtcdServers(List.of(), false, Stores.TIME);
         ServiceLookup lookup = new ServiceLookup(records(null), servers, Stores.TIME);
         Eventually.await(
                 "the first place",

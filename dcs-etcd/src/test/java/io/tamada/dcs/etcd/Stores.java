@@ -31,7 +31,7 @@ final class Stores {
     }
 
     static Etcd3Store keys(KeyPaths paths, ConfigDocument section) {
-        return new Etcd3Store(new Etcd3Wire(EtcdSettings.of("etcd3", section), TIME), paths);
+        return new Etcd3Store(new Etcd3Client(EtcdSettings.of("etcd3", section), TIME), paths);
     }
 
     static DistributedConfigStore version3(

@@ -22,7 +22,7 @@ final class ChangeHints implements AutoCloseable {
     private final LeaderClock clock;
     private final Subscribers subscribers = new Subscribers();
     private Map<String, Entry> seen = Map.of();
-    private @Nullable Thread alarm;
+    private @Nullable Thread expiryThread;
     private volatile boolean closed;
 
     /// @param entries supplies the current entries
@@ -33,19 +33,19 @@ final class ChangeHints implements AutoCloseable {
 
     synchronized Subscription add(WakeUps wakeUps) {
         if (subscribers.isEmpty()) {
-            seen = present();
+            seen = currentEntries();
         }
-        if (alarm == null && !closed) {
-            alarm = PlatformThreads.start("kubernetes-lease-alarm", this::raise);
+        if (expiryThread == null && !closed) {
+            expiryThread = PlatformThreads.start("kubernetes-lease-alarm", this::watchLeaseExpiry);
         }
         return subscribers.add(wakeUps);
     }
 
-    private void raise() {
+    private void watchLeaseExpiry() {
         try {
             while (true) {
-                clock.awaitEnd();
-                look();
+                clock.awaitExpiry();
+                notifyChanges();
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -53,11 +53,11 @@ final class ChangeHints implements AutoCloseable {
     }
 
     /// Compares the current entries with the previous ones.
-    synchronized void look() {
+    synchronized void notifyChanges() {
         if (closed || subscribers.isEmpty()) {
             return;
         }
-        Map<String, Entry> now = present();
+        Map<String, Entry> now = currentEntries();
         Set<WakeUps.Hint> changes = EnumSet.noneOf(WakeUps.Hint.class);
         now.forEach((key, entry) -> {
             if (!entry.equals(seen.get(key))) {
@@ -68,16 +68,16 @@ final class ChangeHints implements AutoCloseable {
                 .filter(key -> !now.containsKey(key))
                 .forEach(key -> changes.add(KeyPaths.hint(key)));
         seen = now;
-        changes.forEach(this::tell);
+        changes.forEach(this::notifySubscribers);
     }
 
-    private Map<String, Entry> present() {
+    private Map<String, Entry> currentEntries() {
         Map<String, Entry> all = new HashMap<>();
         entries.get().forEach(entry -> all.put(entry.key(), entry));
         return all;
     }
 
-    void tell(WakeUps.Hint hint) {
+    void notifySubscribers(WakeUps.Hint hint) {
         if (!closed) {
             subscribers.tell(hint);
         }
@@ -86,8 +86,8 @@ final class ChangeHints implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        if (alarm != null) {
-            alarm.interrupt();
+        if (expiryThread != null) {
+            expiryThread.interrupt();
         }
     }
 }

@@ -73,7 +73,7 @@ record Credentials(
     private static Credentials ofPod(
             KubernetesSettings settings, String address, Path serviceAccount, Path token)
             throws IOException {
-        TokenFileAuthentication proof =
+        TokenFileAuthentication authentication =
                 new TokenFileAuthentication(token.toString(), TOKEN_FILE_AGE);
         Path caCertificates = settings.cacert();
         PemTls tls =
@@ -84,8 +84,8 @@ record Credentials(
                         null,
                         true);
         ClientBuilder builder =
-                new ClientBuilder().setBasePath("https://" + address).setAuthentication(proof);
-        return built(builder, "the service account's token " + token, proof)
+                new ClientBuilder().setBasePath("https://" + address).setAuthentication(authentication);
+        return built(builder, "the service account's token " + token, authentication)
                 .using(tls.renewingContext(), tls.trustManager());
     }
 

@@ -11,13 +11,13 @@ final class DeduplicatingErrorLog {
             System.getLogger(DeduplicatingErrorLog.class.getName());
 
     private final Set<String> missing = ConcurrentHashMap.newKeySet();
-    private final Set<String> told = ConcurrentHashMap.newKeySet();
+    private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
     /// Logs a problem that an operator must fix, unless it was logged before.
     ///
     /// @return the problem
-    String about(String problem) {
-        if (told.add(problem)) {
+    String logOnce(String problem) {
+        if (logged.add(problem)) {
             LOG.log(System.Logger.Level.WARNING, problem);
         }
         return problem;

@@ -36,7 +36,7 @@ final class KubeObjects implements AutoCloseable {
         void changed(ObjectCache now);
 
         /// Called when the watch is lost or restored.
-        void connection();
+        void connectionChanged();
     }
 
     /// A kind of object.
@@ -64,7 +64,7 @@ final class KubeObjects implements AutoCloseable {
         }
     }
 
-    private final Api api;
+    private final KubernetesApi api;
     private final Kind kind;
     private final Listener listener;
     private final TimeSource time;
@@ -73,16 +73,16 @@ final class KubeObjects implements AutoCloseable {
 
     /// The watch has delivered every change up to this version, regardless of what lists have
     /// shown.
-    private long told;
+    private long watchVersion;
 
     /// The deadline for the watch to deliver the remaining changes; null if it has caught up.
     private volatile @Nullable Deadline catchUpDeadline;
 
-    private volatile Api.@Nullable Watching watching;
-    private @Nullable Thread follower;
+    private volatile KubernetesApi.@Nullable OpenWatch watching;
+    private @Nullable Thread watchThread;
     private boolean closed;
 
-    KubeObjects(Api api, Kind kind, Listener listener, TimeSource time) {
+    KubeObjects(KubernetesApi api, Kind kind, Listener listener, TimeSource time) {
         this.api = api;
         this.kind = kind;
         this.listener = listener;
@@ -107,7 +107,7 @@ final class KubeObjects implements AutoCloseable {
     }
 
     /// Returns a cached object after the listener has processed it, because edits depend on the listener's state.
-    private synchronized @Nullable KubeObject heard(String name) {
+    private synchronized @Nullable KubeObject cachedObject(String name) {
         return cache.objects().get(name);
     }
 
@@ -115,27 +115,27 @@ final class KubeObjects implements AutoCloseable {
         ObjectCache before = cache;
         ObjectCache after = change.apply(before);
         cache = after;
-        reckon();
+        updateCatchUpDeadline();
         if (!after.objects().equals(before.objects())) {
             listener.changed(after);
         }
     }
 
     /// Records that the watch has delivered all changes up to a version.
-    private synchronized void hear(long version, UnaryOperator<ObjectCache> change) {
-        told = Math.max(told, version);
+    private synchronized void applyEvent(long version, UnaryOperator<ObjectCache> change) {
+        watchVersion = Math.max(watchVersion, version);
         update(change);
     }
 
     private synchronized void beginWatch(long from) {
-        told = from;
+        watchVersion = from;
         catchUpDeadline = null;
-        reckon();
+        updateCatchUpDeadline();
         live = true;
     }
 
-    private void reckon() {
-        if (cache.newest() <= told) {
+    private void updateCatchUpDeadline() {
+        if (cache.newest() <= watchVersion) {
             catchUpDeadline = null;
         } else if (catchUpDeadline == null) {
             catchUpDeadline = Deadline.after(time, WATCH_LAG_MAX);
@@ -146,18 +146,18 @@ final class KubeObjects implements AutoCloseable {
     ///
     /// @return null on success, otherwise the problem
     @Nullable String list(Deadline by) throws InterruptedException {
-        long before = cache.complete();
-        return listed(api.ask(all(ApiRequest.Verb.LIST, Map.of()), by), before);
+        long before = cache.completeVersion();
+        return handleListResponse(api.sendRequest(all(ApiRequest.Verb.LIST, Map.of()), by), before);
     }
 
     /// Applies the response to a list request. Returns null on success, otherwise the problem.
     ///
     /// @param before the version up to which all changes were known when the list was requested
-    private @Nullable String listed(Answer answer, long before) {
+    private @Nullable String handleListResponse(ApiReply answer, long before) {
         return switch (answer) {
-            case Answer.NoResponse(String problem, _) -> problem;
-            case Answer.Answered answered when answered.isOk() -> apply(answered.body(), before);
-            case Answer.Answered answered -> answered.problem();
+            case ApiReply.NoResponse(String problem, _) -> problem;
+            case ApiReply.Answered answered when answered.isOk() -> apply(answered.body(), before);
+            case ApiReply.Answered answered -> answered.problem();
         };
     }
 
@@ -168,10 +168,10 @@ final class KubeObjects implements AutoCloseable {
             if (version < before) {
                 // Versions decrease only if the server was restored from a backup. The cache is
                 // then invalid, and the watch is waiting for the wrong versions.
-                update(_ -> ObjectCache.EMPTY.listed(version, found));
+                update(_ -> ObjectCache.EMPTY.withList(version, found));
                 endWatch();
             } else {
-                update(known -> known.listed(version, found));
+                update(known -> known.withList(version, found));
             }
             return null;
         } catch (IllegalArgumentException e) {
@@ -209,62 +209,62 @@ final class KubeObjects implements AutoCloseable {
 
     /// Changes one object, and retries after a concurrent change. An edit is refused only after the
     /// object has been read again. An object without the cluster's labels is never changed.
-    Edit.Result edit(String name, Edit.Author author, Deadline by) throws InterruptedException {
-        KubeObject now = heard(name);
+    ObjectEdit.Result edit(String name, ObjectEdit.EditFunction editFunction, Deadline by) throws InterruptedException {
+        KubeObject now = cachedObject(name);
         boolean fresh = false;
         boolean uncertain = false;
-        if (now == null && cache.complete() == 0) {
+        if (now == null && cache.completeVersion() == 0) {
             fresh = true;
-            Looked looked = look(name, by);
-            if (looked.problem() != null) {
-                return looked.problem();
+            ObjectRead readResult = readOwn(name, by);
+            if (readResult.problem() != null) {
+                return readResult.problem();
             }
-            now = looked.object();
+            now = readResult.object();
         }
         while (true) {
-            Edit edit = author.apply(now);
-            if (edit instanceof Edit.Put put) {
-                switch (api.ask(request(name, put, now), by)) {
-                    case Answer.Answered answered when answered.isOk() -> {
+            ObjectEdit edit = editFunction.apply(now);
+            if (edit instanceof ObjectEdit.Put put) {
+                switch (api.sendRequest(request(name, put, now), by)) {
+                    case ApiReply.Answered answered when answered.isOk() -> {
                         KubeObject after = KubeObject.of(answered.body());
-                        update(known -> known.learned(after));
-                        return new Edit.Result.Done(after, now == null);
+                        update(known -> known.withObject(after));
+                        return new ObjectEdit.Result.Done(after, now == null);
                     }
-                    case Answer.Answered answered
+                    case ApiReply.Answered answered
                             when answered.isConflict() || answered.isMissing() -> {
                         if (answered.isMissing() && now == null) {
                             String problem = "namespace not found: " + kind.namespace();
-                            return new Edit.Result.Denied(api.errorLog().about(problem));
+                            return new ObjectEdit.Result.Denied(api.errorLog().logOnce(problem));
                         }
                         // Recompute the edit from the current object.
                     }
-                    case Answer.Answered answered when api.isBusy(answered) -> {
+                    case ApiReply.Answered answered when api.isBusy(answered) -> {
                         uncertain = true;
-                        Duration pause = answered.pauseOr(PAUSE);
+                        Duration pause = answered.retryAfterOr(PAUSE);
                         if (by.remaining().compareTo(pause) <= 0) {
-                            return new Edit.Result.Unknown(answered.problem());
+                            return new ObjectEdit.Result.Unknown(answered.problem());
                         }
                         TimeUnit.NANOSECONDS.sleep(pause.toNanos());
                     }
-                    case Answer.Answered answered when answered.isServerError() -> {
-                        return new Edit.Result.Unknown(answered.problem());
+                    case ApiReply.Answered answered when answered.isServerError() -> {
+                        return new ObjectEdit.Result.Unknown(answered.problem());
                     }
-                    case Answer.Answered answered -> {
-                        return refused(new Edit.Result.Denied(answered.problem()), uncertain);
+                    case ApiReply.Answered answered -> {
+                        return refused(new ObjectEdit.Result.Denied(answered.problem()), uncertain);
                     }
-                    case Answer.NoResponse(String problem, _) -> {
-                        return new Edit.Result.Unknown(problem);
+                    case ApiReply.NoResponse(String problem, _) -> {
+                        return new ObjectEdit.Result.Unknown(problem);
                     }
                 }
             } else if (fresh) {
-                String reason = ((Edit.Refuse) edit).reason();
-                return refused(new Edit.Result.Refused(reason), uncertain);
+                String reason = ((ObjectEdit.Refuse) edit).reason();
+                return refused(new ObjectEdit.Result.Refused(reason), uncertain);
             }
-            Looked looked = look(name, by);
-            if (looked.problem() != null) {
-                return refused(looked.problem(), uncertain);
+            ObjectRead readResult = readOwn(name, by);
+            if (readResult.problem() != null) {
+                return refused(readResult.problem(), uncertain);
             }
-            now = looked.object();
+            now = readResult.object();
             fresh = true;
         }
     }
@@ -272,17 +272,17 @@ final class KubeObjects implements AutoCloseable {
     /// Returns the result of an edit that cannot be applied.
     ///
     /// @param uncertain whether an earlier attempt may have been applied
-    private static Edit.Result refused(Edit.Result result, boolean uncertain) {
+    private static ObjectEdit.Result refused(ObjectEdit.Result result, boolean uncertain) {
         return switch (result) {
-            case Edit.Result.Refused(String reason) when uncertain ->
-                    new Edit.Result.Unknown("an earlier attempt may have been applied: " + reason);
-            case Edit.Result.Denied(String problem) when uncertain ->
-                    new Edit.Result.Unknown("an earlier attempt may have been applied: " + problem);
+            case ObjectEdit.Result.Refused(String reason) when uncertain ->
+                    new ObjectEdit.Result.Unknown("an earlier attempt may have been applied: " + reason);
+            case ObjectEdit.Result.Denied(String problem) when uncertain ->
+                    new ObjectEdit.Result.Unknown("an earlier attempt may have been applied: " + problem);
             default -> result;
         };
     }
 
-    private ApiRequest request(String name, Edit.Put put, @Nullable KubeObject now) {
+    private ApiRequest request(String name, ObjectEdit.Put put, @Nullable KubeObject now) {
         return now == null
                 ? ApiRequest.create(
                         kind.namespace(), kind.resource(), put.creation(name, kind.clusterLabels()))
@@ -293,35 +293,35 @@ final class KubeObjects implements AutoCloseable {
     ///
     /// @param object null if it does not exist
     /// @param problem null if the read succeeded
-    record Looked(@Nullable KubeObject object, Edit.@Nullable Result problem) {}
+    record ObjectRead(@Nullable KubeObject object, ObjectEdit.@Nullable Result problem) {}
 
     /// Reads an object that this cluster is about to change. An object without the cluster's labels is reported as a problem.
-    private Looked look(String name, Deadline by) throws InterruptedException {
-        Looked looked = read(name, by);
-        KubeObject found = looked.object();
+    private ObjectRead readOwn(String name, Deadline by) throws InterruptedException {
+        ObjectRead readResult = read(name, by);
+        KubeObject found = readResult.object();
         if (found == null) {
-            return looked;
+            return readResult;
         }
         if (!found.labels().entrySet().containsAll(kind.clusterLabels().entrySet())) {
-            return new Looked(null, new Edit.Result.Denied(api.errorLog().about(foreign(found))));
+            return new ObjectRead(null, new ObjectEdit.Result.Denied(api.errorLog().logOnce(foreign(found))));
         }
-        update(known -> known.learned(found));
-        return looked;
+        update(known -> known.withObject(found));
+        return readResult;
     }
 
     /// Reads an object, whatever its labels. A Role for Patroni may allow `list` but not `get`.
-    Looked read(String name, Deadline by) throws InterruptedException {
+    ObjectRead read(String name, Deadline by) throws InterruptedException {
         ApiRequest get = ApiRequest.get(kind.namespace(), kind.resource(), name);
-        return switch (api.askEither(get, get.asCollection(ApiRequest.Verb.LIST, Map.of()), by)) {
-            case Answer.Answered answered when answered.isOk() ->
-                    new Looked(objectsIn(answered.body()).stream().findFirst().orElse(null), null);
-            case Answer.Answered answered when answered.isMissing() -> new Looked(null, null);
-            case Answer.Answered answered when !api.isBusy(answered) && !answered.isServerError() ->
-                    new Looked(null, new Edit.Result.Denied(answered.problem()));
-            case Answer.Answered answered ->
-                    new Looked(null, new Edit.Result.Unknown(answered.problem()));
-            case Answer.NoResponse(String problem, _) ->
-                    new Looked(null, new Edit.Result.Unknown(problem));
+        return switch (api.sendWithFallback(get, get.asCollection(ApiRequest.Verb.LIST, Map.of()), by)) {
+            case ApiReply.Answered answered when answered.isOk() ->
+                    new ObjectRead(objectsIn(answered.body()).stream().findFirst().orElse(null), null);
+            case ApiReply.Answered answered when answered.isMissing() -> new ObjectRead(null, null);
+            case ApiReply.Answered answered when !api.isBusy(answered) && !answered.isServerError() ->
+                    new ObjectRead(null, new ObjectEdit.Result.Denied(answered.problem()));
+            case ApiReply.Answered answered ->
+                    new ObjectRead(null, new ObjectEdit.Result.Unknown(answered.problem()));
+            case ApiReply.NoResponse(String problem, _) ->
+                    new ObjectRead(null, new ObjectEdit.Result.Unknown(problem));
         };
     }
 
@@ -344,22 +344,22 @@ final class KubeObjects implements AutoCloseable {
     /// the cluster, which include the scope and the Citus group.
     ///
     /// @return null on success, otherwise the failure
-    Edit.@Nullable Result delete(Set<String> names, Deadline by) throws InterruptedException {
+    ObjectEdit.@Nullable Result delete(Set<String> names, Deadline by) throws InterruptedException {
         for (String name : cache.objects().keySet().stream().filter(names::contains).toList()) {
             ApiRequest one = ApiRequest.delete(kind.namespace(), kind.resource(), name);
             ApiRequest selected =
                     one.asCollection(ApiRequest.Verb.DELETECOLLECTION, labelSelector());
-            switch (api.askEither(one, selected, by)) {
-                case Answer.NoResponse(String problem, _) -> {
-                    return new Edit.Result.Unknown(problem);
+            switch (api.sendWithFallback(one, selected, by)) {
+                case ApiReply.NoResponse(String problem, _) -> {
+                    return new ObjectEdit.Result.Unknown(problem);
                 }
-                case Answer.Answered answered
+                case ApiReply.Answered answered
                         when api.isBusy(answered) || answered.isServerError() -> {
-                    return new Edit.Result.Unknown(answered.problem());
+                    return new ObjectEdit.Result.Unknown(answered.problem());
                 }
-                case Answer.Answered answered -> {
+                case ApiReply.Answered answered -> {
                     if (!answered.isOk() && !answered.isMissing()) {
-                        return new Edit.Result.Denied(answered.problem());
+                        return new ObjectEdit.Result.Denied(answered.problem());
                     }
                 }
             }
@@ -370,44 +370,44 @@ final class KubeObjects implements AutoCloseable {
     // ---- watch
 
     /// Starts the watch, which runs until this object is closed.
-    synchronized void follow() {
-        if (follower == null && !closed) {
-            follower =
+    synchronized void startWatch() {
+        if (watchThread == null && !closed) {
+            watchThread =
                     PlatformThreads.start(
                             "kubernetes-watch-" + kind.resource() + " " + kind.clusterLabels(),
-                            this::following);
+                            this::runWatchLoop);
         }
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        if (follower != null) {
-            follower.interrupt();
+        if (watchThread != null) {
+            watchThread.interrupt();
         }
         endWatch();
     }
 
     private void endWatch() {
-        Api.Watching open = watching;
+        KubernetesApi.OpenWatch open = watching;
         if (open != null) {
             open.call().cancel();
         }
     }
 
-    private void following() {
+    private void runWatchLoop() {
         Duration pause = PAUSE;
         boolean lost = false;
         boolean listed = false;
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                End end = listed ? watched(lost) : listedAndWatched(lost);
+                WatchEnd end = listed ? watchOnce(lost) : listAndWatch(lost);
                 listed =
-                        end instanceof End.Later
-                                || (end instanceof End.Failed && cache.complete() > 0);
-                if (end instanceof End.Failed failed) {
+                        end instanceof WatchEnd.Resumable
+                                || (end instanceof WatchEnd.Failed && cache.completeVersion() > 0);
+                if (end instanceof WatchEnd.Failed failed) {
                     if (!lost) {
-                        listener.connection();
+                        listener.connectionChanged();
                     }
                     lost = true;
                     TimeUnit.NANOSECONDS.sleep(failed.pause(pause).toNanos());
@@ -427,18 +427,18 @@ final class KubeObjects implements AutoCloseable {
     }
 
     /// How a watch ended.
-    private sealed interface End {
+    private sealed interface WatchEnd {
 
         /// The watch ended normally, and can resume at its last version.
-        record Later() implements End {}
+        record Resumable() implements WatchEnd {}
 
         /// The server no longer has that version, so all objects must be listed again.
-        record TooOld() implements End {}
+        record TooOld() implements WatchEnd {}
 
         /// The watch failed.
         ///
         /// @param retryAfter the delay that the server asked for; null for none
-        record Failed(@Nullable Duration retryAfter) implements End {
+        record Failed(@Nullable Duration retryAfter) implements WatchEnd {
 
             Duration pause(Duration backoff) {
                 if (retryAfter == null || retryAfter.compareTo(backoff) < 0) {
@@ -449,17 +449,17 @@ final class KubeObjects implements AutoCloseable {
         }
     }
 
-    private End listedAndWatched(boolean wasLost) throws InterruptedException {
-        long before = cache.complete();
-        Answer answer =
-                api.ask(all(ApiRequest.Verb.LIST, Map.of()), Deadline.after(time, PAUSE_MAX));
-        return listed(answer, before) == null
-                ? watched(wasLost)
-                : new End.Failed(answer.pauseOr(PAUSE));
+    private WatchEnd listAndWatch(boolean wasLost) throws InterruptedException {
+        long before = cache.completeVersion();
+        ApiReply answer =
+                api.sendRequest(all(ApiRequest.Verb.LIST, Map.of()), Deadline.after(time, PAUSE_MAX));
+        return handleListResponse(answer, before) == null
+                ? watchOnce(wasLost)
+                : new WatchEnd.Failed(answer.retryAfterOr(PAUSE));
     }
 
-    private End watched(boolean wasLost) {
-        long from = cache.complete();
+    private WatchEnd watchOnce(boolean wasLost) {
+        long from = cache.completeVersion();
         Map<String, String> query =
                 Map.of(
                         "watch",
@@ -468,33 +468,33 @@ final class KubeObjects implements AutoCloseable {
                         "true",
                         "resourceVersion",
                         Long.toString(from));
-        try (Api.Watching open = api.watch(all(ApiRequest.Verb.WATCH, query))) {
+        try (KubernetesApi.OpenWatch open = api.watch(all(ApiRequest.Verb.WATCH, query))) {
             watching = open;
             if (open.response().code() != 200) {
                 return open.response().code() == 410
-                        ? new End.TooOld()
-                        : new End.Failed(Api.retryAfter(open.response()));
+                        ? new WatchEnd.TooOld()
+                        : new WatchEnd.Failed(KubernetesApi.retryAfter(open.response()));
             }
-            if (cache.complete() < from) {
-                return new End.TooOld();
+            if (cache.completeVersion() < from) {
+                return new WatchEnd.TooOld();
             }
             beginWatch(from);
             if (wasLost) {
-                listener.connection();
+                listener.connectionChanged();
             }
             return events(open.response().body().source());
         } catch (IOException | IllegalArgumentException _) {
-            return new End.Failed(null);
+            return new WatchEnd.Failed(null);
         } finally {
             live = false;
             watching = null;
         }
     }
 
-    private End events(BufferedSource lines) throws IOException {
+    private WatchEnd events(BufferedSource lines) throws IOException {
         while (true) {
             if (lines.exhausted()) {
-                return new End.Later();
+                return new WatchEnd.Resumable();
             }
             String line = lines.readUtf8LineStrict(Json.LENGTH_MAX);
             Map<String, @Nullable Object> event = Json.parseObject(line);
@@ -502,15 +502,15 @@ final class KubeObjects implements AutoCloseable {
             switch (String.valueOf(event.get("type"))) {
                 case "ADDED", "MODIFIED" -> {
                     KubeObject object = KubeObject.of(tree);
-                    hear(object.version(), known -> known.changed(object));
+                    applyEvent(object.version(), known -> known.changed(object));
                 }
                 case "DELETED" -> {
                     KubeObject object = KubeObject.of(tree);
-                    hear(object.version(), known -> known.deleted(object));
+                    applyEvent(object.version(), known -> known.deleted(object));
                 }
                 case "BOOKMARK" -> {
                     long version = KubeObject.version(KubeObject.part(tree, "metadata"));
-                    hear(version, known -> known.upTo(version));
+                    applyEvent(version, known -> known.upTo(version));
                 }
                 default -> {
                     return endedBy(tree);
@@ -520,11 +520,11 @@ final class KubeObjects implements AutoCloseable {
     }
 
     /// Interprets an error event of an open watch. An event has no headers, so the retry delay is in its body.
-    private static End endedBy(Map<?, ?> status) {
+    private static WatchEnd endedBy(Map<?, ?> status) {
         if (Long.valueOf(410).equals(status.get("code"))) {
-            return new End.TooOld();
+            return new WatchEnd.TooOld();
         }
-        return new End.Failed(
+        return new WatchEnd.Failed(
                 KubeObject.part(status, "details").get("retryAfterSeconds") instanceof Long seconds
                         ? Duration.ofSeconds(seconds)
                         : null);

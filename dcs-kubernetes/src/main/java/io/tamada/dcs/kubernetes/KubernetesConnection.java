@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves the clusters that have the configured labels with one HTTP client. Each watch still needs
 /// two connections.
-record KubernetesConnection(Api api, KubernetesSettings settings, Context context)
+record KubernetesConnection(KubernetesApi api, KubernetesSettings settings, Context context)
         implements DcsConnection {
 
     /// The page size of a list. It is small, so that a page of pods stays within the limits of one response.
@@ -42,7 +42,7 @@ record KubernetesConnection(Api api, KubernetesSettings settings, Context contex
                         found,
                         by);
         if (failure == null) {
-            failure = collect(Kind.ofPods(settings, Map.of()), Layout.MEMBER, found, by);
+            failure = collect(Kind.ofPods(settings, Map.of()), AnnotationLayout.MEMBER, found, by);
         }
         return failure != null ? failure : new Listing.Seen(found);
     }
@@ -56,8 +56,8 @@ record KubernetesConnection(Api api, KubernetesSettings settings, Context contex
         Map<String, String> query =
                 new HashMap<>(Map.of("labelSelector", selector(), "limit", OBJECTS_PER_PAGE));
         while (true) {
-            Answer answer =
-                    api.ask(
+            ApiReply answer =
+                    api.sendRequest(
                             new ApiRequest(
                                     ApiRequest.Verb.LIST,
                                     kind.namespace(),
@@ -66,7 +66,7 @@ record KubernetesConnection(Api api, KubernetesSettings settings, Context contex
                                     Map.copyOf(query),
                                     null),
                             by);
-            if (!(answer instanceof Answer.Answered page) || !page.isOk()) {
+            if (!(answer instanceof ApiReply.Answered page) || !page.isOk()) {
                 return failure(answer);
             }
             try {
@@ -103,10 +103,10 @@ record KubernetesConnection(Api api, KubernetesSettings settings, Context contex
                 group.matches("[0-9]{1,9}") ? Integer.valueOf(group) : null);
     }
 
-    private static Listing failure(Answer answer) {
+    private static Listing failure(ApiReply answer) {
         return switch (answer) {
-            case Answer.NoResponse(String problem, _) -> new Listing.Unknown(problem);
-            case Answer.Answered answered ->
+            case ApiReply.NoResponse(String problem, _) -> new Listing.Unknown(problem);
+            case ApiReply.Answered answered ->
                     answered.status() == 401 || answered.status() == 403
                             ? new Listing.Denied(answered.problem())
                             : new Listing.Unknown(answered.problem());

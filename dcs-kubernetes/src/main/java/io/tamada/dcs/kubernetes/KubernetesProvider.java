@@ -46,7 +46,7 @@ public final class KubernetesProvider implements DcsProvider {
                 KubernetesSettings.of(section(context.settings(), context.namespace()));
         Credentials credentials =
                 Credentials.of(settings, System.getenv(), Credentials.SERVICE_ACCOUNT);
-        return new KubernetesConnection(new Api(settings, credentials), settings, context);
+        return new KubernetesConnection(new KubernetesApi(settings, credentials), settings, context);
     }
 
     /// Returns the section with the effective namespace. As in Patroni, the top-level `namespace`
@@ -84,7 +84,7 @@ public final class KubernetesProvider implements DcsProvider {
             @Nullable MemberName member,
             Duration ttl,
             TimeSource time) {
-        Api api = new Api(settings, credentials);
+        KubernetesApi api = new KubernetesApi(settings, credentials);
         return new KubernetesStore(settings, api, cluster, member, ttl, time, api::close);
     }
 }

@@ -23,7 +23,7 @@ record KubernetesSettings(
         Map<String, String> labels,
         String scopeLabel,
         RoleLabels roles,
-        @Nullable Endpoint endpoint,
+        @Nullable LeaderEndpoint endpoint,
         boolean bypassService,
         @Nullable Path cacert,
         @Nullable String context,
@@ -45,12 +45,12 @@ record KubernetesSettings(
         KubernetesSettings settings() {
             Map<String, String> labels = labels("labels");
             if (labels.isEmpty()) {
-                throw section.wrong(
+                throw section.invalidSetting(
                         "labels",
                         "is missing; specify the labels of this cluster's pods, for example {application: tamada}");
             }
             String namespace = section.textOf(SectionSettings.NAMESPACE);
-            Endpoint endpoint = new Endpoint(namespace, section.text("pod_ip"), ports());
+            LeaderEndpoint endpoint = new LeaderEndpoint(namespace, section.text("pod_ip"), ports());
             return new KubernetesSettings(
                     namespace,
                     labels,
@@ -79,7 +79,7 @@ record KubernetesSettings(
                 return Map.of();
             }
             if (!(value instanceof Map<?, ?> map)) {
-                throw section.wrong(key, "'" + value + "' is not a mapping of labels to values");
+                throw section.invalidSetting(key, "'" + value + "' is not a mapping of labels to values");
             }
             Map<String, String> labels = new LinkedHashMap<>();
             map.forEach((name, text) -> labels.put(name.toString(), String.valueOf(text)));
@@ -93,7 +93,7 @@ record KubernetesSettings(
                 return List.of(port(Map.of("port", 5432L)));
             }
             if (!(value instanceof List<?> items) || items.isEmpty()) {
-                throw section.wrong("ports", "'" + value + "' is not a list of {name, port}");
+                throw section.invalidSetting("ports", "'" + value + "' is not a list of {name, port}");
             }
             return items.stream().map(this::port).toList();
         }
@@ -102,7 +102,7 @@ record KubernetesSettings(
             Object number = item instanceof Map<?, ?> map ? map.get("port") : null;
             long port = number == null ? 0 : Values.integer(number).orElse(0);
             if (port < 1 || port > 65_535) {
-                throw section.wrong(
+                throw section.invalidSetting(
                         "ports", "'" + item + "' does not contain a valid port (1 to 65535)");
             }
             Map<String, Object> result = new LinkedHashMap<>();
@@ -120,7 +120,7 @@ record KubernetesSettings(
             for (String item : section.list("retriable_http_codes")) {
                 long code = Values.integer(item).orElse(0);
                 if (code < 400 || code > 599) {
-                    throw section.wrong(
+                    throw section.invalidSetting(
                             "retriable_http_codes",
                             "'" + item + "' is not an HTTP status code from 400 to 599");
                 }

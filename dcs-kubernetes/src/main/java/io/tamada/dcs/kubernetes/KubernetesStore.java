@@ -53,9 +53,9 @@ final class KubernetesStore implements DistributedConfigStore {
                     false);
 
     private final KubernetesSettings settings;
-    private final Layout layout;
+    private final AnnotationLayout layout;
     private final OwnName member;
-    private final Api api;
+    private final KubernetesApi api;
     private final Runnable release;
     private final AccessDenial denial = new AccessDenial();
     private final KubeObjects objects;
@@ -74,7 +74,7 @@ final class KubernetesStore implements DistributedConfigStore {
     /// @param release called by [#close], to close a connection that no other client shares
     KubernetesStore(
             KubernetesSettings settings,
-            Api api,
+            KubernetesApi api,
             KubernetesProvider.Cluster cluster,
             @Nullable MemberName member,
             Duration ttl,
@@ -83,7 +83,7 @@ final class KubernetesStore implements DistributedConfigStore {
         Map<String, String> clusterLabels = cluster.labels(settings);
         this.release = release;
         this.settings = settings;
-        this.layout = new Layout(cluster.prefix(), settings.endpoint() != null);
+        this.layout = new AnnotationLayout(cluster.prefix(), settings.endpoint() != null);
         this.member = new OwnName(member);
         this.api = api;
         this.clock = new LeaderClock(time, ttl);
@@ -96,13 +96,13 @@ final class KubernetesStore implements DistributedConfigStore {
                         new KubeObjects.Listener() {
                             @Override
                             public void changed(ObjectCache now) {
-                                clock.saw(now.objects().get(leader));
-                                hints.look();
+                                clock.observe(now.objects().get(leader));
+                                hints.notifyChanges();
                             }
 
                             @Override
-                            public void connection() {
-                                hints.tell(WakeUps.Hint.CONNECTION);
+                            public void connectionChanged() {
+                                hints.notifySubscribers(WakeUps.Hint.CONNECTION);
                             }
                         },
                         time);
@@ -113,11 +113,11 @@ final class KubernetesStore implements DistributedConfigStore {
                         new KubeObjects.Listener() {
                             @Override
                             public void changed(ObjectCache now) {
-                                hints.look();
+                                hints.notifyChanges();
                             }
 
                             @Override
-                            public void connection() {
+                            public void connectionChanged() {
                                 // The other watch reports the same event.
                             }
                         },
@@ -201,14 +201,14 @@ final class KubernetesStore implements DistributedConfigStore {
             case DcsKey.Member(MemberName name) -> {
                 routing.published(null);
                 Map<String, @Nullable String> nothing =
-                        Collections.singletonMap(Layout.MEMBER, null);
-                yield written(
+                        Collections.singletonMap(AnnotationLayout.MEMBER, null);
+                yield toWriteResult(
                         pods.edit(
                                 name.value(),
                                 pod ->
                                         pod == null
-                                                ? new Edit.Refuse("pod not found: " + name)
-                                                : Edit.Put.of(nothing, false),
+                                                ? new ObjectEdit.Refuse("pod not found: " + name)
+                                                : ObjectEdit.Put.of(nothing, false),
                                 by),
                         _ -> GONE);
             }
@@ -223,15 +223,15 @@ final class KubernetesStore implements DistributedConfigStore {
             throws InterruptedException {
         String name = layout.object(key);
         boolean ofLeader = key == DcsKey.Single.STATUS || key == DcsKey.Single.HISTORY;
-        Edit.Author author =
+        ObjectEdit.EditFunction editFunction =
                 now -> {
                     if (ofLeader && text != null && leadership.isLost()) {
-                        return new Edit.Refuse("this member no longer holds the leader lease");
+                        return new ObjectEdit.Refuse("this member no longer holds the leader lease");
                     }
-                    Entry present = Layout.entry(key, now);
-                    String objection = objection(present, when);
-                    if (objection != null && !(text == null && present == null)) {
-                        return new Edit.Refuse(objection);
+                    Entry present = AnnotationLayout.entry(key, now);
+                    String failure = preconditionFailure(present, when);
+                    if (failure != null && !(text == null && present == null)) {
+                        return new ObjectEdit.Refuse(failure);
                     }
                     Map<String, @Nullable String> annotations = new LinkedHashMap<>();
                     annotations.putAll(layout.protection(key));
@@ -242,42 +242,42 @@ final class KubernetesStore implements DistributedConfigStore {
                     // A request that arrives after its timeout must not erase a later leader's
                     // state.
                     boolean guarded = ofLeader || !(when instanceof Precondition.Whatever);
-                    return Edit.Put.of(annotations, guarded);
+                    return ObjectEdit.Put.of(annotations, guarded);
                 };
-        Edit.Result result = objects.edit(name, author, by);
-        if (result instanceof Edit.Result.Done(_, boolean created)
+        ObjectEdit.Result result = objects.edit(name, editFunction, by);
+        if (result instanceof ObjectEdit.Result.Done(_, boolean created)
                 && created
                 && settings.endpoint() != null
                 && name.equals(layout.object(DcsKey.Single.CONFIG))) {
             createService(name, by);
         }
-        return written(
+        return toWriteResult(
                 result,
                 after -> {
-                    Entry now = Layout.entry(key, after);
+                    Entry now = AnnotationLayout.entry(key, after);
                     return now == null ? GONE : now.revision();
                 });
     }
 
-    /// Creates a headless Service as a second [protection][Layout#protection] of an Endpoints object. This is done only for the configuration object, because Patroni creates only that Service and Kubernetes operators delete no other.
+    /// Creates a headless Service as a second [protection][AnnotationLayout#protection] of an Endpoints object. This is done only for the configuration object, because Patroni creates only that Service and Kubernetes operators delete no other.
     private void createService(String name, Deadline by) throws InterruptedException {
         Map<String, Object> service =
                 Map.of(
                         "metadata", Map.of("name", name, "labels", objects.kind().clusterLabels()),
                         "spec", Map.of("clusterIP", "None"));
         String problem =
-                switch (api.ask(ApiRequest.create(settings.namespace(), "services", service), by)) {
+                switch (api.sendRequest(ApiRequest.create(settings.namespace(), "services", service), by)) {
                     // A missing permission has been logged.
-                    case Answer.Answered answered ->
+                    case ApiReply.Answered answered ->
                             answered.isOk() || answered.isConflict() || answered.lacksPermission()
                                     ? null
                                     : answered.problem();
-                    case Answer.NoResponse none -> none.problem();
+                    case ApiReply.NoResponse none -> none.problem();
                 };
         if (problem != null) {
             var _ =
                     api.errorLog()
-                            .about(
+                            .logOnce(
                                     "could not create the optional headless Service "
                                             + name
                                             + ": "
@@ -286,7 +286,7 @@ final class KubernetesStore implements DistributedConfigStore {
     }
 
     /// Returns why the precondition fails, or null if it holds.
-    private static @Nullable String objection(@Nullable Entry present, Precondition when) {
+    private static @Nullable String preconditionFailure(@Nullable Entry present, Precondition when) {
         return switch (when) {
             case Precondition.Whatever _ -> null;
             case Precondition.Absent _ -> present == null ? null : "the entry exists";
@@ -304,46 +304,46 @@ final class KubernetesStore implements DistributedConfigStore {
         String name = status.name().value();
         boolean serves = status.knownRole().filter(RoleLabels::isLeading).isPresent();
         routing.published(null);
-        Edit.Author author =
+        ObjectEdit.EditFunction editFunction =
                 pod -> {
                     if (pod == null) {
-                        return new Edit.Refuse(NO_POD);
+                        return new ObjectEdit.Refuse(NO_POD);
                     }
-                    String objection = objection(Layout.member(pod), when);
-                    return objection != null
-                            ? new Edit.Refuse(objection)
-                            : new Edit.Put(
-                                    Collections.singletonMap(Layout.MEMBER, text),
-                                    settings.roles().of(status, leads(name)),
+                    String failure = preconditionFailure(AnnotationLayout.member(pod), when);
+                    return failure != null
+                            ? new ObjectEdit.Refuse(failure)
+                            : new ObjectEdit.Put(
+                                    Collections.singletonMap(AnnotationLayout.MEMBER, text),
+                                    settings.roles().of(status, isLeader(name)),
                                     null,
                                     !(when instanceof Precondition.Whatever));
                 };
-        Edit.Result result = pods.edit(name, author, by);
-        if (result.equals(new Edit.Result.Refused(NO_POD))) {
+        ObjectEdit.Result result = pods.edit(name, editFunction, by);
+        if (result.equals(new ObjectEdit.Result.Refused(NO_POD))) {
             String problem =
                     "pod "
                             + name
                             + " not found in the namespace "
                             + settings.namespace()
                             + "; the member name must equal the pod name";
-            return new WriteResult.Refused(api.errorLog().about(problem));
+            return new WriteResult.Refused(api.errorLog().logOnce(problem));
         }
-        if (result instanceof Edit.Result.Done) {
+        if (result instanceof ObjectEdit.Result.Done) {
             routing.published(status);
         }
-        Endpoint endpoint = settings.endpoint();
-        if (endpoint != null && result instanceof Edit.Result.Done(KubeObject pod, _)) {
-            leadership.serve(serves ? endpoint.subsets(pod) : null, by);
+        LeaderEndpoint endpoint = settings.endpoint();
+        if (endpoint != null && result instanceof ObjectEdit.Result.Done(KubeObject pod, _)) {
+            leadership.routeClientsTo(serves ? endpoint.subsets(pod) : null, by);
         }
-        return written(
+        return toWriteResult(
                 result,
                 after -> {
-                    Entry now = Layout.member(after);
+                    Entry now = AnnotationLayout.member(after);
                     return now == null ? GONE : now.revision();
                 });
     }
 
-    private boolean leads(String name) {
+    private boolean isLeader(String name) {
         LeaderRecord leader = clock.current();
         return leader != null && leader.leader().equals(name);
     }
@@ -351,20 +351,20 @@ final class KubernetesStore implements DistributedConfigStore {
     /// Sets the primary label once the lease is granted; clients find the primary by it. After an
     /// agent restart, the member may already be primary before the grant, and may not publish a new
     /// status for a long time.
-    private LeaseResult labelled(LeaseResult result, Deadline by) throws InterruptedException {
+    private LeaseResult labelIfGranted(LeaseResult result, Deadline by) throws InterruptedException {
         if (result instanceof LeaseResult.Granted) {
             routing.label(true, by);
         }
         return result;
     }
 
-    static WriteResult written(Edit.Result result, Function<KubeObject, Revision> revision) {
+    static WriteResult toWriteResult(ObjectEdit.Result result, Function<KubeObject, Revision> revision) {
         return switch (result) {
-            case Edit.Result.Done(KubeObject after, _) ->
+            case ObjectEdit.Result.Done(KubeObject after, _) ->
                     new WriteResult.Applied(revision.apply(after));
-            case Edit.Result.Refused(String reason) -> new WriteResult.Refused(reason);
-            case Edit.Result.Denied(String problem) -> new WriteResult.Refused(problem);
-            case Edit.Result.Unknown(String problem) -> new WriteResult.Unknown(problem);
+            case ObjectEdit.Result.Refused(String reason) -> new WriteResult.Refused(reason);
+            case ObjectEdit.Result.Denied(String problem) -> new WriteResult.Refused(problem);
+            case ObjectEdit.Result.Unknown(String problem) -> new WriteResult.Unknown(problem);
         };
     }
 
@@ -374,7 +374,7 @@ final class KubernetesStore implements DistributedConfigStore {
             return new WriteResult.Unknown(problem);
         }
         for (KubeObject pod : pods.cache().objects().values()) {
-            if (Layout.member(pod) != null) {
+            if (AnnotationLayout.member(pod) != null) {
                 WriteResult gone =
                         delete(
                                 DcsKey.member(MemberName.of(pod.name())),
@@ -389,8 +389,8 @@ final class KubernetesStore implements DistributedConfigStore {
         // Delete by name, because other objects have the cluster's labels too, such as the ConfigMap with its settings.
         Set<String> state =
                 Stream.of(DcsKey.Single.values()).map(layout::object).collect(Collectors.toSet());
-        Edit.Result failed = objects.delete(state, by);
-        return failed == null ? new WriteResult.Applied(GONE) : written(failed, _ -> GONE);
+        ObjectEdit.Result failed = objects.delete(state, by);
+        return failed == null ? new WriteResult.Applied(GONE) : toWriteResult(failed, _ -> GONE);
     }
 
     // ---- the lease
@@ -399,7 +399,7 @@ final class KubernetesStore implements DistributedConfigStore {
     public LeaseResult acquireLeader(LeaseRequest request, Deadline by)
             throws InterruptedException {
         member.require(request.holder());
-        return labelled(leadership.acquire(request, by), by);
+        return labelIfGranted(leadership.acquire(request, by), by);
     }
 
     @Override
@@ -407,7 +407,7 @@ final class KubernetesStore implements DistributedConfigStore {
         member.require(renewal.held().holder());
         return closed
                 ? new LeaseResult.Unknown("the DCS client is closed")
-                : labelled(leadership.renew(renewal, by), by);
+                : labelIfGranted(leadership.renew(renewal, by), by);
     }
 
     @Override
@@ -421,21 +421,21 @@ final class KubernetesStore implements DistributedConfigStore {
     @Override
     public WriteResult keepSession(Duration ttl, Deadline by) throws InterruptedException {
         String name = member.required().value();
-        KubeObjects.Looked looked = pods.read(name, by);
-        if (looked.problem() != null) {
-            return written(looked.problem(), _ -> GONE);
+        KubeObjects.ObjectRead readResult = pods.read(name, by);
+        if (readResult.problem() != null) {
+            return toWriteResult(readResult.problem(), _ -> GONE);
         }
-        return looked.object() == null
+        return readResult.object() == null
                 ? new WriteResult.Refused(NO_POD + ": " + name)
-                : new WriteResult.Applied(new Revision(looked.object().uid()));
+                : new WriteResult.Applied(new Revision(readResult.object().uid()));
     }
 
     // ---- changes
 
     @Override
     public Subscription watch(WakeUps wakeUps) {
-        objects.follow();
-        pods.follow();
+        objects.startWatch();
+        pods.startWatch();
         return hints.add(wakeUps);
     }
 

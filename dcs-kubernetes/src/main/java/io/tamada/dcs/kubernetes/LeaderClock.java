@@ -21,7 +21,7 @@ final class LeaderClock {
 
     /// Records the current leader object. A missing object was deleted manually, which does not
     /// free the lease, because the leader does not know yet. A regular release keeps the object.
-    synchronized void saw(@Nullable KubeObject object) {
+    synchronized void observe(@Nullable KubeObject object) {
         if (object != null) {
             LeaderRecord record = LeaderRecord.of(object);
             if (record == null || !record.equals(seen)) {
@@ -52,7 +52,7 @@ final class LeaderClock {
     }
 
     /// Blocks until a lease expires.
-    synchronized void awaitEnd() throws InterruptedException {
+    synchronized void awaitExpiry() throws InterruptedException {
         while (current() == null) {
             wait();
         }

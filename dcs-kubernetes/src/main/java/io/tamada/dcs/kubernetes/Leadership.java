@@ -75,12 +75,12 @@ final class Leadership {
     }
 
     /// Records the lease, and routes clients to this member if it already accepts writes.
-    private LeaseResult granted(LeaderRecord record, Duration ttl, long askedAt, Deadline by)
+    private LeaseResult recordGrant(LeaderRecord record, Duration ttl, long askedAt, Deadline by)
             throws InterruptedException {
         Duration given = LeaderRecord.granted(ttl);
         held = new Held(record, askedAt + given.toNanos());
         claimant = record.leader();
-        point(by);
+        updateAddresses(by);
         return new LeaseResult.Granted(
                 new LeaseGrant(
                         MemberName.of(record.leader()),
@@ -92,20 +92,20 @@ final class Leadership {
     LeaseResult acquire(LeaseRequest request, Deadline by) throws InterruptedException {
         Held before = current();
         if (before != null) {
-            LeaseResult again = renewed(before, request.ttl(), by);
+            LeaseResult again = writeRenewal(before, request.ttl(), by);
             if (!(again instanceof LeaseResult.Refused)) {
                 return again;
             }
         }
         long askedAt = time.nanos();
         String self = request.holder().value();
-        Edit.Author author =
+        ObjectEdit.EditFunction editFunction =
                 now -> {
                     LeaderRecord leader = clock.current();
                     if (leader != null
                             && !leader.leader().equals(self)
                             && request.mode() == LeaseRequest.Mode.IF_FREE) {
-                        return new Edit.Refuse("the leader lease is held by " + leader.leader());
+                        return new ObjectEdit.Refuse("the leader lease is held by " + leader.leader());
                     }
                     LeaderRecord taken = LeaderRecord.taken(self, request.ttl(), time.wall(), now);
                     // Clear another leader's addresses until this member accepts writes. Keep this
@@ -113,22 +113,22 @@ final class Leadership {
                     // mode.
                     LeaderRecord last = LeaderRecord.of(now);
                     boolean ours = last != null && last.leader().equals(self);
-                    return Edit.Put.of(taken.annotations(), true).pointing(ours ? null : nowhere());
+                    return ObjectEdit.Put.of(taken.annotations(), true).withEndpointSubsets(ours ? null : emptySubsets());
                 };
-        return switch (objects.edit(object, author, by)) {
-            case Edit.Result.Done(KubeObject after, _) ->
-                    granted(
+        return switch (objects.edit(object, editFunction, by)) {
+            case ObjectEdit.Result.Done(KubeObject after, _) ->
+                    recordGrant(
                             Objects.requireNonNull(LeaderRecord.of(after)),
                             request.ttl(),
                             askedAt,
                             by);
-            case Edit.Result.Refused(String reason) -> new LeaseResult.Refused(reason);
-            case Edit.Result.Denied(String problem) -> new LeaseResult.Refused(problem);
-            case Edit.Result.Unknown(String problem) -> new LeaseResult.Unknown(problem);
+            case ObjectEdit.Result.Refused(String reason) -> new LeaseResult.Refused(reason);
+            case ObjectEdit.Result.Denied(String problem) -> new LeaseResult.Refused(problem);
+            case ObjectEdit.Result.Unknown(String problem) -> new LeaseResult.Unknown(problem);
         };
     }
 
-    private @Nullable List<?> nowhere() {
+    private @Nullable List<?> emptySubsets() {
         return objects.kind().haveAddresses() ? List.of() : null;
     }
 
@@ -138,30 +138,30 @@ final class Leadership {
             held = null;
             return new LeaseResult.Refused("the leader lease has expired or was replaced");
         }
-        return renewed(now, renewal.ttl(), by);
+        return writeRenewal(now, renewal.ttl(), by);
     }
 
-    private LeaseResult renewed(Held before, Duration ttl, Deadline by)
+    private LeaseResult writeRenewal(Held before, Duration ttl, Deadline by)
             throws InterruptedException {
         long askedAt = time.nanos();
         LeaderRecord next = before.record().renewed(ttl, time.wall());
-        Edit.Author author =
+        ObjectEdit.EditFunction editFunction =
                 now -> {
                     if (now != null && !isOurs(now, before.record())) {
-                        return new Edit.Refuse("the leader lease is " + holder(now));
+                        return new ObjectEdit.Refuse("the leader lease is " + holder(now));
                     }
                     // Recreate a deleted object: the other members still honor this lease.
-                    return Edit.Put.of(next.annotations(), true);
+                    return ObjectEdit.Put.of(next.annotations(), true);
                 };
-        return switch (objects.edit(object, author, by)) {
-            case Edit.Result.Done _ -> granted(next, ttl, askedAt, by);
-            case Edit.Result.Refused(String reason) -> {
+        return switch (objects.edit(object, editFunction, by)) {
+            case ObjectEdit.Result.Done _ -> recordGrant(next, ttl, askedAt, by);
+            case ObjectEdit.Result.Refused(String reason) -> {
                 held = null;
                 yield new LeaseResult.Refused(reason);
             }
             // The lease is not lost until it expires.
-            case Edit.Result.Denied(String problem) -> new LeaseResult.Unknown(problem);
-            case Edit.Result.Unknown(String problem) -> new LeaseResult.Unknown(problem);
+            case ObjectEdit.Result.Denied(String problem) -> new LeaseResult.Unknown(problem);
+            case ObjectEdit.Result.Unknown(String problem) -> new LeaseResult.Unknown(problem);
         };
     }
 
@@ -179,25 +179,25 @@ final class Leadership {
 
     /// Routes the leader's clients to this member from now on, if it leads. Null leaves the
     /// addresses unchanged.
-    void serve(@Nullable List<?> subsets, Deadline by) throws InterruptedException {
+    void routeClientsTo(@Nullable List<?> subsets, Deadline by) throws InterruptedException {
         endpoint = subsets;
-        point(by);
+        updateAddresses(by);
     }
 
     /// Writes the client addresses unless the object already has them. This is a separate write, so
     /// that an invalid address cannot cost the lease. A failure is retried after the next renewal.
-    private void point(Deadline by) throws InterruptedException {
+    private void updateAddresses(Deadline by) throws InterruptedException {
         List<?> wanted = endpoint;
         Held now = current();
         if (wanted == null || now == null) {
             addresses.retainOnly(List.of());
             return;
         }
-        Edit.Author author =
+        ObjectEdit.EditFunction editFunction =
                 found ->
                         found == null || !isOurs(found, now.record())
-                                ? new Edit.Refuse("this member no longer holds the leader lease")
-                                : Edit.Put.of(Map.of(), true).pointing(wanted);
+                                ? new ObjectEdit.Refuse("this member no longer holds the leader lease")
+                                : ObjectEdit.Put.of(Map.of(), true).withEndpointSubsets(wanted);
         addresses.reconcile(
                 object,
                 () -> {
@@ -208,7 +208,7 @@ final class Leadership {
                                     + object
                                     + " does not have the address of this leader";
                 },
-                () -> objects.edit(object, author, by).error());
+                () -> objects.edit(object, editFunction, by).error());
     }
 
     List<Finding> problems() {
@@ -224,14 +224,14 @@ final class Leadership {
         held = null;
         endpoint = null;
         addresses.retainOnly(List.of());
-        Edit.Author author =
+        ObjectEdit.EditFunction editFunction =
                 found ->
                         found == null || !isOurs(found, now.record())
-                                ? new Edit.Refuse("this member no longer holds the leader lease")
-                                : Edit.Put.of(
+                                ? new ObjectEdit.Refuse("this member no longer holds the leader lease")
+                                : ObjectEdit.Put.of(
                                                 Collections.singletonMap(LeaderRecord.LEADER, null),
                                                 true)
-                                        .pointing(nowhere());
-        return KubernetesStore.written(objects.edit(object, author, by), _ -> new Revision("gone"));
+                                        .withEndpointSubsets(emptySubsets());
+        return KubernetesStore.toWriteResult(objects.edit(object, editFunction, by), _ -> new Revision("gone"));
     }
 }

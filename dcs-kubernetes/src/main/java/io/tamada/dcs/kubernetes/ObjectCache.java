@@ -7,8 +7,8 @@ import java.util.Map;
 /// An immutable cache of the objects of one kind, updated from lists, the watch and write
 /// responses. These can arrive out of order, so the newest version of each object is kept.
 ///
-/// @param complete every change up to this version is known
-record ObjectCache(long complete, Map<String, KubeObject> objects) {
+/// @param completeVersion every change up to this version is known
+record ObjectCache(long completeVersion, Map<String, KubeObject> objects) {
 
     static final ObjectCache EMPTY = new ObjectCache(0, Map.of());
 
@@ -18,8 +18,8 @@ record ObjectCache(long complete, Map<String, KubeObject> objects) {
 
     /// Applies a list of all objects at a version. A list older than the watch is ignored, and
     /// objects newer than the list are kept.
-    ObjectCache listed(long version, Collection<KubeObject> all) {
-        if (version < complete) {
+    ObjectCache withList(long version, Collection<KubeObject> all) {
+        if (version < completeVersion) {
             return this;
         }
         Map<String, KubeObject> next = new HashMap<>();
@@ -32,7 +32,7 @@ record ObjectCache(long complete, Map<String, KubeObject> objects) {
 
     /// Applies a watch event for a created or changed object.
     ObjectCache changed(KubeObject object) {
-        return learned(object).upTo(object.version());
+        return withObject(object).upTo(object.version());
     }
 
     /// Applies a watch event for a deleted object, whose version is that of the deletion.
@@ -43,26 +43,26 @@ record ObjectCache(long complete, Map<String, KubeObject> objects) {
         }
         Map<String, KubeObject> next = new HashMap<>(objects);
         next.remove(object.name());
-        return new ObjectCache(Math.max(complete, object.version()), next);
+        return new ObjectCache(Math.max(completeVersion, object.version()), next);
     }
 
     /// Records that the watch has delivered all changes up to a version.
     ObjectCache upTo(long version) {
-        return version <= complete ? this : new ObjectCache(version, objects);
+        return version <= completeVersion ? this : new ObjectCache(version, objects);
     }
 
     /// Applies an object from a response. If it is not cached although all changes up to its
     /// version are known, it has since been deleted.
-    ObjectCache learned(KubeObject object) {
+    ObjectCache withObject(KubeObject object) {
         KubeObject known = objects.get(object.name());
         boolean outdated =
-                known == null ? object.version() <= complete : object.version() <= known.version();
+                known == null ? object.version() <= completeVersion : object.version() <= known.version();
         if (outdated) {
             return this;
         }
         Map<String, KubeObject> next = new HashMap<>(objects);
         next.put(object.name(), object);
-        return new ObjectCache(complete, next);
+        return new ObjectCache(completeVersion, next);
     }
 
     /// Returns the highest version among the cached objects. Deletions are not included.

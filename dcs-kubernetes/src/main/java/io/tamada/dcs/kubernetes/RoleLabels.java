@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param leader its value for a primary
 /// @param follower its value for a standby
 /// @param standbyLeader its value for the leader of a standby cluster
-/// @param second a second label with the default role names, for migrating to another `name`; null
+/// @param temporaryName a second label with the default role names, for migrating to another `name`; null
 ///   for none
 /// @param bootstrap labels that a pod has only while its data directory is being created
 record RoleLabels(
@@ -22,10 +22,10 @@ record RoleLabels(
         String leader,
         String follower,
         String standbyLeader,
-        @Nullable String second,
+        @Nullable String temporaryName,
         Map<String, String> bootstrap) {
 
-    private static final Set<PostgresState> MAKING_DATA =
+    private static final Set<PostgresState> BOOTSTRAP_STATES =
             Set.of(
                     PostgresState.INITIALIZING,
                     PostgresState.CUSTOM_BOOTSTRAP,
@@ -42,35 +42,35 @@ record RoleLabels(
     ///   labeled as a standby, because it accepts no writes.
     Map<String, @Nullable String> of(MemberStatus member, boolean leads) {
         Map<String, @Nullable String> labels = new LinkedHashMap<>();
-        boolean making = member.knownState().filter(MAKING_DATA::contains).isPresent();
-        bootstrap.forEach((label, value) -> labels.put(label, making ? value : null));
+        boolean isBootstrapping = member.knownState().filter(BOOTSTRAP_STATES::contains).isPresent();
+        bootstrap.forEach((label, value) -> labels.put(label, isBootstrapping ? value : null));
         MemberRole role = member.knownRole().orElse(MemberRole.UNINITIALIZED);
-        if (second != null) {
-            labels.put(second, word(member, role, leads));
+        if (temporaryName != null) {
+            labels.put(temporaryName, defaultRoleName(member, role, leads));
         }
         labels.put(name, value(member, role, leads));
         return labels;
     }
 
     private @Nullable String value(MemberStatus member, MemberRole role, boolean leads) {
-        String word = word(member, role, leads);
-        if (word == null) {
+        String roleName = defaultRoleName(member, role, leads);
+        if (roleName == null) {
             return null;
         }
         return switch (role) {
             case STANDBY_LEADER -> standbyLeader;
             case PRIMARY, PROMOTED -> leader;
             case REPLICA -> follower;
-            case DEMOTED, UNINITIALIZED -> word;
+            case DEMOTED, UNINITIALIZED -> roleName;
         };
     }
 
-    private static @Nullable String word(MemberStatus member, MemberRole role, boolean leads) {
+    private static @Nullable String defaultRoleName(MemberStatus member, MemberRole role, boolean leads) {
         if (leads && isLeading(role)) {
             return MemberRole.PRIMARY.text();
         }
         // A standby that must not get clients has no role label, because a Service routes by the label alone if the pod has no readiness probe.
-        return member.isRunning() && !isLeading(role) && !member.isWithheld() ? role.text() : null;
+        return member.isRunning() && !isLeading(role) && !member.isExcludedFromReads() ? role.text() : null;
     }
 
     /// True for a role that serves the leader's clients.

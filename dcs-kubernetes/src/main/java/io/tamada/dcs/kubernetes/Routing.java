@@ -60,18 +60,18 @@ final class Routing {
         }
         String name = status.name().value();
         Map<String, @Nullable String> labels = settings.roles().of(status, leads);
-        Edit.Author author =
+        ObjectEdit.EditFunction editFunction =
                 pod ->
                         pod == null || !status.equals(published)
-                                ? new Edit.Refuse("a newer member status was published")
-                                : new Edit.Put(Map.of(), labels, null, true);
+                                ? new ObjectEdit.Refuse("a newer member status was published")
+                                : new ObjectEdit.Put(Map.of(), labels, null, true);
         differences.reconcile(
                 LABELS,
                 () ->
                         lacks(pods.cache().objects().get(name), labels)
                                 ? "the pod " + name + " does not have the labels " + labels
                                 : null,
-                () -> pods.edit(name, author, by.within(CORRECTION_MAX)).error());
+                () -> pods.edit(name, editFunction, by.within(CORRECTION_MAX)).error());
     }
 
     private static boolean lacks(@Nullable KubeObject pod, Map<String, @Nullable String> labels) {

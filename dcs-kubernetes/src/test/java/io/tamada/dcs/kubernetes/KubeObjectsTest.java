@@ -37,7 +37,7 @@ class KubeObjectsTest {
     private final ManualTime clock = new ManualTime();
     private final AtomicReference<Consumer<ObjectCache>> listener = new AtomicReference<>(_ -> {});
     private ScriptedApi server;
-    private Api api;
+    private KubernetesApi api;
     private KubeObjects objects;
 
     @BeforeEach
@@ -59,7 +59,7 @@ class KubeObjectsTest {
                             }
 
                             @Override
-                            public void connection() {
+                            public void connectionChanged() {
                                 // Not of interest here.
                             }
                         },
@@ -77,14 +77,14 @@ class KubeObjectsTest {
         return Deadline.after(TIME, Eventually.scaled(Duration.ofSeconds(10)));
     }
 
-    private static Edit change(String value) {
-        return Edit.Put.of(Map.of("value", value), true);
+    private static ObjectEdit change(String value) {
+        return ObjectEdit.Put.of(Map.of("value", value), true);
     }
 
     /// The listener judges how long a leader's record has stood. Who saw the record that was just
     /// renewed and asked about the one before would take a lease that is held.
     @Test
-    void nobody_decides_by_an_object_that_the_listener_has_not_heard_of() throws Exception {
+    void an_edit_uses_an_object_only_after_the_listener_has_processed_it() throws Exception {
         server.says(asked ->
                 Reply.of(
                         asked.equals("GET a")
@@ -92,10 +92,10 @@ class KubeObjectsTest {
                                 : list(5, object("a", 5, "x"))));
         AtomicBoolean heard = new AtomicBoolean();
         CompletableFuture<Boolean> decided = new CompletableFuture<>();
-        Edit.Author author =
+        ObjectEdit.EditFunction author =
                 _ -> {
                     decided.complete(heard.get());
-                    return new Edit.Refuse("looked at");
+                    return new ObjectEdit.Refuse("looked at");
                 };
         listener.set(_ -> {
             Thread other =
@@ -119,17 +119,17 @@ class KubeObjectsTest {
     /// The leader hears of its own renewals, so it notices when it would hear of nothing else
     /// either.
     @Test
-    void a_watch_that_does_not_tell_of_our_own_change_tells_nothing() throws Exception {
+    void a_watch_is_not_live_until_it_delivers_our_own_change() throws Exception {
         server.says(asked ->
                 Reply.of(
                         asked.equals("PATCH a")
                                 ? object("a", 6, "y")
                                 : list(5, object("a", 5, "x"))));
         assertThat(objects.list(soon())).isNull();
-        objects.follow();
+        objects.startWatch();
         Eventually.await("it watches", objects::isLive);
         assertThat(objects.edit("a", _ -> change("y"), soon()))
-                .isInstanceOf(Edit.Result.Done.class);
+                .isInstanceOf(ObjectEdit.Result.Done.class);
         assertThat(objects.isLive()).isFalse();
         server.tell("MODIFIED", object("a", 6, "y"));
         Eventually.await("it is heard", objects::isLive);
@@ -137,9 +137,9 @@ class KubeObjectsTest {
 
     /// Otherwise a single list would make up for it once, and nothing would be heard again.
     @Test
-    void a_watch_that_does_not_tell_what_a_list_shows_is_replaced() throws Exception {
+    void a_watch_that_misses_a_listed_change_is_replaced() throws Exception {
         server.says(_ -> Reply.of(list(5, object("a", 5, "x"))));
-        objects.follow();
+        objects.startWatch();
         Eventually.await("it watches", objects::isLive);
         server.says(_ -> Reply.of(list(7, object("a", 7, "y"))));
         assertThat(objects.list(soon())).isNull();
@@ -152,10 +152,10 @@ class KubeObjectsTest {
 
     /// An administrator has restored a backup of the API server's data.
     @Test
-    void what_a_server_says_counts_though_its_versions_went_back() throws Exception {
+    void the_cache_follows_a_server_whose_versions_went_backwards() throws Exception {
         server.says(_ -> Reply.of(list(50, object("a", 40, "late"), object("b", 50, "late"))));
         assertThat(objects.list(soon())).isNull();
-        objects.follow();
+        objects.startWatch();
         Eventually.await("it watches", () -> isWatchedFrom(50));
 
         server.says(_ -> Reply.of(list(7, object("a", 3, "early"))));
@@ -176,7 +176,7 @@ class KubeObjectsTest {
     /// A server that comes up forbids everything until it knows its roles.
     @ParameterizedTest
     @ValueSource(ints = {500, 502, 503, 504})
-    void what_may_have_been_done_is_not_called_refused_by_a_later_answer(int first)
+    void a_write_that_may_have_been_applied_is_not_reported_as_refused(int first)
             throws Exception {
         server.says(asked ->
                 switch (asked) {
@@ -186,28 +186,28 @@ class KubeObjectsTest {
                 });
         assertThat(objects.list(soon())).isNull();
         assertThat(objects.edit("a", _ -> change("y"), soon()))
-                .isInstanceOf(Edit.Result.Unknown.class);
+                .isInstanceOf(ObjectEdit.Result.Unknown.class);
         server.says(_ -> Reply.failure(403));
         assertThat(objects.edit("a", _ -> change("y"), soon()))
-                .isInstanceOf(Edit.Result.Denied.class);
+                .isInstanceOf(ObjectEdit.Result.Denied.class);
     }
 
     @Test
-    void aRefusedWatchWaitsForRetryAfter() {
+    void a_refused_watch_waits_for_retry_after() {
         server.says(_ -> Reply.of(list(5)));
         server.refusesWatches(Reply.failure(429).pausing(3600));
         assertOneAttemptToWatch(() -> server.watches().size());
     }
 
     @Test
-    void aWatchThatEndsWithAnErrorWaitsForTheDelayInIt() {
+    void a_watch_that_ends_with_an_error_waits_for_the_delay_in_it() {
         server.says(_ -> Reply.of(list(5)));
         server.tell("ERROR", "{\"code\":504,\"details\":{\"retryAfterSeconds\":3600}}");
         assertOneAttemptToWatch(() -> server.watches().size());
     }
 
     @Test
-    void theListBeforeAWatchWaitsForRetryAfter() {
+    void the_list_before_a_watch_waits_for_retry_after() {
         AtomicInteger lists = new AtomicInteger();
         server.says(_ -> {
             lists.incrementAndGet();
@@ -217,7 +217,7 @@ class KubeObjectsTest {
     }
 
     private void assertOneAttemptToWatch(IntSupplier attempts) {
-        objects.follow();
+        objects.startWatch();
         Eventually.await("it tries", () -> attempts.getAsInt() > 0);
         Eventually.holdsFor("it waits", Duration.ofMillis(500), () -> attempts.getAsInt() == 1);
     }
@@ -225,7 +225,7 @@ class KubeObjectsTest {
     /// A lease renewal is such a write.
     @ParameterizedTest
     @ValueSource(ints = {429, 503})
-    void aWriteEndsIfRetryAfterReachesBeyondItsDeadline(int status) throws Exception {
+    void a_write_ends_if_retry_after_reaches_beyond_its_deadline(int status) throws Exception {
         server.says(_ -> Reply.of(list(5, object("a", 5, "x"))));
         assertThat(objects.list(soon())).isNull();
         List<String> requests = new CopyOnWriteArrayList<>();
@@ -235,18 +235,18 @@ class KubeObjectsTest {
         });
 
         assertThat(objects.edit("a", _ -> change("y"), soon()))
-                .isInstanceOf(Edit.Result.Unknown.class);
+                .isInstanceOf(ObjectEdit.Result.Unknown.class);
 
         assertThat(requests).containsExactly("PATCH a");
     }
 
     @Test
-    void a_deletion_that_may_have_been_carried_out_is_not_called_refused() throws Exception {
+    void a_deletion_that_may_have_been_applied_is_not_reported_as_refused() throws Exception {
         server.says(asked ->
                 asked.startsWith("GET")
                         ? Reply.of(list(5, object("a", 5, "x")))
                         : Reply.failure(504));
         assertThat(objects.list(soon())).isNull();
-        assertThat(objects.delete(Set.of("a"), soon())).isInstanceOf(Edit.Result.Unknown.class);
+        assertThat(objects.delete(Set.of("a"), soon())).isInstanceOf(ObjectEdit.Result.Unknown.class);
     }
 }

@@ -37,7 +37,7 @@ class KubeconfigRenewalTest extends OnApiServer {
     }
 
     @Test
-    void renewedFilesApplyWithoutARestart() throws Exception {
+    void renewed_files_apply_without_a_restart() throws Exception {
         Certificates authority = server().authority();
         Certificates.Signed expired = authority.signExpired("expired-file");
         Certificates.Signed renewed = authority.signRsa("renewed-file", "127.0.0.1");
@@ -47,7 +47,7 @@ class KubeconfigRenewalTest extends OnApiServer {
         configure(
                 "certificate-authority: ca.crt",
                 "client-certificate: client.crt, client-key: client.key");
-        Api api = open();
+        KubernetesApi api = open();
         assertThat(ask(api)).contains("TLS failure: the peer's certificate is not trusted");
 
         copy(authority.ca(), "ca.crt");
@@ -61,9 +61,9 @@ class KubeconfigRenewalTest extends OnApiServer {
     }
 
     @Test
-    void aRenewedKubeconfigAppliesWithoutARestart() throws Exception {
+    void a_renewed_kubeconfig_applies_without_a_restart() throws Exception {
         embed(server().authority().signExpired("expired-data"));
-        Api api = open();
+        KubernetesApi api = open();
         assertThat(ask(api)).contains("status=401");
 
         Files.writeString(own.resolve("config"), "current-context: test\nclusters: [{na");
@@ -100,16 +100,16 @@ class KubeconfigRenewalTest extends OnApiServer {
                         .formatted(server().port(), cluster, user));
     }
 
-    private Api open() {
+    private KubernetesApi open() {
         KubernetesSettings settings =
                 KubernetesSettings.of(
                         ConfigDocument.of(Map.of("labels", Map.of("application", "tamada"))));
         Map<String, String> environment = Map.of("KUBECONFIG", own.resolve("config").toString());
         return closing(
-                new Api(settings, Credentials.of(settings, environment, own.resolve("no-pod"))));
+                new KubernetesApi(settings, Credentials.of(settings, environment, own.resolve("no-pod"))));
     }
 
-    private static String ask(Api api) throws InterruptedException {
-        return api.ask(ApiRequest.get("default", "configmaps", "absent"), soon()).toString();
+    private static String ask(KubernetesApi api) throws InterruptedException {
+        return api.sendRequest(ApiRequest.get("default", "configmaps", "absent"), soon()).toString();
     }
 }

@@ -55,7 +55,7 @@ class KubernetesAccessTest extends OnApiServer {
     }
 
     @Test
-    void a_missing_right_is_told_with_the_rule_that_grants_it_and_costs_no_lease()
+    void a_missing_permission_is_reported_with_its_rule_and_does_not_end_the_lease()
             throws Exception {
         TestNamespace namespace = namespace("a");
         DistributedConfigStore store = open(namespace, "a");
@@ -70,7 +70,7 @@ class KubernetesAccessTest extends OnApiServer {
     }
 
     @Test
-    void an_object_of_somebody_else_is_left_as_it_is() throws Exception {
+    void an_object_of_another_owner_is_not_changed() throws Exception {
         TestNamespace namespace = namespace("a");
         String endpoints = KubernetesServer.in(namespace.name(), "endpoints");
         server().ask("POST", endpoints, "metadata: {name: demo, annotations: {own: thing}}");
@@ -82,7 +82,7 @@ class KubernetesAccessTest extends OnApiServer {
     }
 
     @Test
-    void a_member_that_is_no_pod_or_lacks_the_labels_is_told() throws Exception {
+    void a_missing_pod_or_missing_pod_labels_are_reported() throws Exception {
         TestNamespace namespace = namespace();
         assertThat(reason(publish(open(namespace, "a"), "a", MemberRole.REPLICA)))
                 .contains("pod a not found in the namespace " + namespace.name());
@@ -96,7 +96,7 @@ class KubernetesAccessTest extends OnApiServer {
 
     /// Who may read everywhere is shown no objects there, as in one that is merely empty.
     @Test
-    void a_missing_namespace_is_told_when_the_first_object_is_to_be_made() throws Exception {
+    void a_missing_namespace_is_reported_when_the_first_object_is_created() throws Exception {
         TestNamespace namespace = namespace("a");
         String everything =
                 """
@@ -118,7 +118,7 @@ class KubernetesAccessTest extends OnApiServer {
     }
 
     @Test
-    void a_new_token_is_taken_when_the_old_one_is_refused() throws Exception {
+    void the_token_is_reloaded_when_the_old_one_is_refused() throws Exception {
         TestNamespace namespace = namespace("a");
         DistributedConfigStore store = open(namespace, "a");
         assertThat(problem(store)).isEqualTo("none");
@@ -159,7 +159,7 @@ class KubernetesAccessTest extends OnApiServer {
 
     /// After a bootstrap, or a restart of the agent, the primary runs before the lease is granted.
     @Test
-    void a_primary_that_was_there_before_the_lease_gets_its_clients_with_it() throws Exception {
+    void a_running_primary_gets_its_clients_when_it_acquires_the_lease() throws Exception {
         TestNamespace namespace = namespace("a");
         DistributedConfigStore store = open(namespace, "a");
         publish(store, "a", MemberRole.PRIMARY);
@@ -174,7 +174,7 @@ class KubernetesAccessTest extends OnApiServer {
 
     /// The API server refuses a loopback address in an Endpoints object.
     @Test
-    void anAddressThatTheEndpointsRefuseIsReportedAndCostsNoLease() throws Exception {
+    void an_address_that_the_endpoints_refuse_is_reported_and_costs_no_lease() throws Exception {
         TestNamespace namespace = namespace("a");
         ManualTime time = new ManualTime();
         DistributedConfigStore store =
@@ -198,7 +198,7 @@ class KubernetesAccessTest extends OnApiServer {
     }
 
     @Test
-    void aRoleLabelThatIsRemovedComesBackOrIsReported() throws Exception {
+    void a_role_label_that_is_removed_comes_back_or_is_reported() throws Exception {
         TestNamespace namespace = namespace("a", "b");
         ManualTime time = new ManualTime();
         DistributedConfigStore leader = closing(namespace.open("a", TTL, time));
@@ -283,7 +283,7 @@ rules:
     }
 
     @Test
-    void the_leader_object_deleted_by_hand_frees_nobody() throws Exception {
+    void deleting_the_leader_object_does_not_free_the_lease() throws Exception {
         TestNamespace namespace = namespace("a", "b");
         DistributedConfigStore store = open(namespace, "a");
         DistributedConfigStore other = open(namespace, "b");
@@ -297,7 +297,7 @@ rules:
     }
 
     @Test
-    void without_the_right_to_look_for_servers_the_service_in_front_of_them_does()
+    void the_service_is_used_without_permission_to_look_up_the_api_servers()
             throws Exception {
         TestNamespace namespace = namespace("a");
         DistributedConfigStore store =

@@ -67,7 +67,7 @@ class KubernetesFaultsTest extends OnApiServer {
 
     @ParameterizedTest
     @ValueSource(ints = {429, 500, 503})
-    void a_busy_server_is_asked_again_but_ever_more_rarely(int status) throws Exception {
+    void a_busy_server_is_retried_with_backoff(int status) throws Exception {
         ApiDouble api = api("127.0.0.1");
         DistributedConfigStore store = open(namespace("a"), api, false);
         first(api, 2, _ -> true, Reply.busy(status));
@@ -80,7 +80,7 @@ class KubernetesFaultsTest extends OnApiServer {
 
     /// An operator may have created the Service, and a Role for Patroni does not allow reading it.
     @Test
-    void aServiceThatAQuotaForbidsIsNoAlarm() throws Exception {
+    void a_service_that_a_quota_forbids_is_no_alarm() throws Exception {
         TestNamespace namespace = namespace("a");
         String quotas = KubernetesServer.in(namespace.name(), "resourcequotas");
         server().ask("POST", quotas, "{metadata: {name: none}, spec: {hard: {services: '0'}}}");
@@ -100,7 +100,7 @@ class KubernetesFaultsTest extends OnApiServer {
     }
 
     @Test
-    void a_server_that_asks_for_a_pause_gets_it() throws Exception {
+    void retry_after_is_honored() throws Exception {
         ApiDouble api = api("127.0.0.1");
         DistributedConfigStore store = open(namespace("a"), api, false);
         api.answers(_ -> Reply.busy(429).pausing(1));
@@ -110,7 +110,7 @@ class KubernetesFaultsTest extends OnApiServer {
     }
 
     @Test
-    void a_write_that_a_busy_server_did_not_take_is_made_again() throws Exception {
+    void a_write_rejected_by_a_busy_server_is_retried() throws Exception {
         ApiDouble api = api("127.0.0.1");
         DistributedConfigStore store = open(namespace("a"), api, false);
         first(api, 2, request -> request.method().equals("POST"), Reply.busy(429));
@@ -118,7 +118,7 @@ class KubernetesFaultsTest extends OnApiServer {
     }
 
     @Test
-    void what_was_done_though_the_server_called_itself_busy_is_not_done_twice() throws Exception {
+    void a_write_applied_despite_a_busy_response_is_not_applied_twice() throws Exception {
         ApiDouble api = api("127.0.0.1");
         DistributedConfigStore store = open(namespace("a"), api, false);
         LeaseGrant held = granted(acquire(store));
@@ -135,7 +135,7 @@ class KubernetesFaultsTest extends OnApiServer {
 
     /// OkHttp takes this response as a request to send the same again.
     @Test
-    void aWriteIsNotCalledRefusedAfterAResponseThatAsksForNoDelay() throws Exception {
+    void a_write_is_not_reported_as_refused_after_retry_after_zero() throws Exception {
         ApiDouble api = api("127.0.0.1");
         DistributedConfigStore store = open(namespace("a"), api, false);
         Reply atOnce = Reply.busy(503).afterAll().pausing(0);
@@ -148,7 +148,7 @@ class KubernetesFaultsTest extends OnApiServer {
 
     /// A proxy has codes of its own for an API server that it has lost.
     @Test
-    void aWriteWithAnyServerErrorMayHaveBeenApplied() throws Exception {
+    void a_write_with_any_server_error_may_have_been_applied() throws Exception {
         ApiDouble api = api("127.0.0.1");
         DistributedConfigStore store = open(namespace("a"), api, false);
         Reply lost = Reply.busy(524).afterAll();
@@ -166,7 +166,7 @@ class KubernetesFaultsTest extends OnApiServer {
     /// The server says so with its status, or in the first line of what it tells.
     @ParameterizedTest
     @ValueSource(ints = {410, 200})
-    void a_watch_that_comes_too_late_begins_with_a_new_list(int status) throws Exception {
+    void a_watch_whose_version_has_expired_starts_with_a_new_list(int status) throws Exception {
         ApiDouble api = api("127.0.0.1");
         TestNamespace namespace = namespace("a");
         DistributedConfigStore store = open(namespace, api, false);
@@ -194,7 +194,7 @@ class KubernetesFaultsTest extends OnApiServer {
     }
 
     @Test
-    void a_watch_that_fails_is_tried_ever_more_rarely() throws Exception {
+    void a_failing_watch_is_retried_with_backoff() throws Exception {
         ApiDouble api = api("127.0.0.1");
         DistributedConfigStore store = open(namespace("a"), api, false);
         api.answers(request -> request.isWatch() ? Reply.busy(500) : null);
@@ -208,7 +208,7 @@ class KubernetesFaultsTest extends OnApiServer {
 
     /// The holder goes on, and who counted its time by the versions of before has to begin anew.
     @Test
-    void a_restored_backup_takes_the_lease_from_nobody() throws Exception {
+    void a_restored_backup_does_not_end_the_lease() throws Exception {
         TestNamespace namespace = namespace("a", "b");
         Duration ttl = Duration.ofMinutes(10);
         ManualTime time = new ManualTime();

@@ -36,14 +36,14 @@ class KubernetesSettingsTest {
     }
 
     @Test
-    void everything_may_be_given_as_the_environment_gives_it() {
+    void every_setting_can_be_given_in_its_environment_form() {
         KubernetesSettings settings =
                 of(
                         """
                         {"labels": {"application": "tamada"}, "use_endpoints": "true",
                          "ports": [{"name": "postgresql", "port": "5433"}], "retriable_http_codes": "501, 599"}
                         """);
-        Endpoint endpoint = Objects.requireNonNull(settings.endpoint());
+        LeaderEndpoint endpoint = Objects.requireNonNull(settings.endpoint());
         assertThat(endpoint.ports())
                 .isEqualTo(List.of(Map.of("name", "postgresql", "port", 5433L, "protocol", "TCP")));
         assertThat(settings.busyCodes()).contains(501, 599);
@@ -51,7 +51,7 @@ class KubernetesSettingsTest {
 
     @ParameterizedTest
     @CsvSource({"/service, own", "prod, prod"})
-    void a_general_namespace_goes_before_the_section_s_unless_it_is_a_prefix_of_keys(
+    void the_top_level_namespace_takes_precedence_unless_it_is_a_key_prefix(
             String general, String counts) {
         ConfigDocument own =
                 ConfigDocument.of(
@@ -76,7 +76,7 @@ class KubernetesSettingsTest {
                 "{\"labels\": {\"a\": \"b\"}, \"cacert\": \"/nowhere\"}|kubernetes.cacert: /nowhere"
                         + " does not exist or is not readable",
             })
-    void what_is_wrong_is_named(String section, String message) {
+    void invalid_settings_are_reported(String section, String message) {
         assertThatExceptionOfType(IllegalArgumentException.class)
                 .isThrownBy(() -> of(section))
                 .withMessageStartingWith(message);
@@ -107,7 +107,7 @@ class KubernetesSettingsTest {
     }
 
     @Test
-    void a_context_that_is_not_there_is_told_with_those_that_are() {
+    void an_unknown_context_is_reported_with_the_available_ones() {
         assertThatExceptionOfType(IllegalArgumentException.class)
                 .isThrownBy(() -> credentials("three", TWO_CONTEXTS))
                 .withMessageStartingWith("kubernetes.context: 'three' not found in ")
@@ -115,7 +115,7 @@ class KubernetesSettingsTest {
     }
 
     @Test
-    void what_is_no_kubeconfig_is_told() {
+    void an_invalid_kubeconfig_is_reported() {
         assertThatExceptionOfType(IllegalArgumentException.class)
                 .isThrownBy(() -> credentials("", "- a list"))
                 .withMessageContaining("is not a valid kubeconfig");

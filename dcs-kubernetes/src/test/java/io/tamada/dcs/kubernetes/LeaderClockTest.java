@@ -36,29 +36,29 @@ class LeaderClockTest {
     }
 
     @Test
-    void a_lease_lives_its_time_from_when_it_was_seen_to_change() {
-        clock.saw(leader("a", "1999-01-01T00:00:00+00:00", "20"));
+    void the_ttl_is_measured_from_the_last_observed_change() {
+        clock.observe(leader("a", "1999-01-01T00:00:00+00:00", "20"));
         time.advance(Duration.ofSeconds(19));
-        clock.saw(leader("a", "1999-01-01T00:00:00+00:00", "20"));
+        clock.observe(leader("a", "1999-01-01T00:00:00+00:00", "20"));
         assertThat(current()).isEqualTo("a");
         time.advance(Duration.ofSeconds(1));
         assertThat(current()).isNull();
-        clock.saw(leader("a", "1999-01-01T00:00:10+00:00", "20"));
+        clock.observe(leader("a", "1999-01-01T00:00:10+00:00", "20"));
         assertThat(current()).isEqualTo("a");
     }
 
     @Test
-    void who_gives_it_back_frees_it_at_once_and_who_deletes_the_object_does_not() {
-        clock.saw(leader("a", "x", "20"));
-        clock.saw(null);
+    void a_release_frees_the_lease_at_once_but_deleting_the_object_does_not() {
+        clock.observe(leader("a", "x", "20"));
+        clock.observe(null);
         assertThat(current()).isEqualTo("a");
-        clock.saw(leader(null, "x", "20"));
+        clock.observe(leader(null, "x", "20"));
         assertThat(current()).isNull();
     }
 
     @Test
-    void a_record_without_a_time_lives_as_long_as_ours_would() {
-        clock.saw(leader("a", "x", "soon"));
+    void a_record_without_a_ttl_uses_the_local_ttl() {
+        clock.observe(leader("a", "x", "soon"));
         time.advance(TTL.minusSeconds(1));
         assertThat(current()).isEqualTo("a");
         time.advance(Duration.ofSeconds(1));
@@ -67,7 +67,7 @@ class LeaderClockTest {
 
     /// A process that stood still for a moment, or a machine that was suspended.
     @Test
-    void the_end_is_noticed_though_time_leaps_while_it_is_waited_for() throws Exception {
+    void expiry_is_noticed_when_the_clock_jumps_during_the_wait() throws Exception {
         long almost = TTL.toNanos() - 500_000;
         long afterwards = 2 * TTL.toNanos();
         Deque<Long> readings = new ArrayDeque<>(List.of(0L, almost, almost, afterwards));
@@ -84,14 +84,14 @@ class LeaderClockTest {
                     }
                 };
         LeaderClock one = new LeaderClock(leaping, TTL);
-        one.saw(leader("a", "x", "30"));
-        one.awaitEnd();
+        one.observe(leader("a", "x", "30"));
+        one.awaitExpiry();
         assertThat(one.current()).isNull();
     }
 
     @Test
-    void it_is_fresh_until_a_renewal_is_overdue() {
-        clock.saw(leader("a", "x", "30"));
+    void the_lease_is_fresh_until_a_renewal_is_overdue() {
+        clock.observe(leader("a", "x", "30"));
         time.advance(Duration.ofSeconds(11));
         assertThat(clock.isFresh()).isTrue();
         time.advance(Duration.ofSeconds(2));

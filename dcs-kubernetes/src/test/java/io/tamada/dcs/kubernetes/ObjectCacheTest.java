@@ -20,48 +20,48 @@ class ObjectCacheTest {
     }
 
     private static ObjectCache of(long complete, KubeObject... objects) {
-        return ObjectCache.EMPTY.listed(complete, List.of(objects));
+        return ObjectCache.EMPTY.withList(complete, List.of(objects));
     }
 
     @Test
-    void a_list_replaces_what_is_older() {
+    void a_list_replaces_older_objects() {
         ObjectCache cache =
-                of(5, object("a", 3), object("b", 4)).listed(9, List.of(object("a", 8)));
+                of(5, object("a", 3), object("b", 4)).withList(9, List.of(object("a", 8)));
         assertThat(versions(cache)).isEqualTo(Map.of("a", 8L));
-        assertThat(cache.complete()).isEqualTo(9);
+        assertThat(cache.completeVersion()).isEqualTo(9);
     }
 
     @Test
-    void a_list_that_the_watch_has_overtaken_changes_nothing() {
+    void a_list_older_than_the_watch_is_ignored() {
         ObjectCache cache = of(5, object("a", 3)).changed(object("a", 9));
-        assertThat(cache.listed(7, List.of(object("a", 3), object("b", 6)))).isEqualTo(cache);
+        assertThat(cache.withList(7, List.of(object("a", 3), object("b", 6)))).isEqualTo(cache);
     }
 
     @Test
     void our_own_write_is_newer_than_a_list_made_before_it() {
-        ObjectCache cache = of(5, object("a", 3)).learned(object("a", 8)).learned(object("b", 9));
-        assertThat(versions(cache.listed(7, List.of(object("a", 3)))))
+        ObjectCache cache = of(5, object("a", 3)).withObject(object("a", 8)).withObject(object("b", 9));
+        assertThat(versions(cache.withList(7, List.of(object("a", 3)))))
                 .isEqualTo(Map.of("a", 8L, "b", 9L));
     }
 
     @Test
     void events_that_come_late_change_nothing() {
-        ObjectCache cache = of(5, object("a", 3)).learned(object("a", 8));
+        ObjectCache cache = of(5, object("a", 3)).withObject(object("a", 8));
         assertThat(versions(cache.changed(object("a", 6)))).isEqualTo(Map.of("a", 8L));
         assertThat(versions(cache.deleted(object("a", 7)))).isEqualTo(Map.of("a", 8L));
     }
 
     @Test
-    void an_answer_does_not_bring_back_what_was_deleted_after_it() {
-        ObjectCache cache = of(5, object("a", 3)).deleted(object("a", 9)).learned(object("a", 8));
+    void a_late_response_does_not_restore_a_deleted_object() {
+        ObjectCache cache = of(5, object("a", 3)).deleted(object("a", 9)).withObject(object("a", 8));
         assertThat(cache.objects()).isEmpty();
-        assertThat(versions(cache.learned(object("a", 10)))).isEqualTo(Map.of("a", 10L));
+        assertThat(versions(cache.withObject(object("a", 10)))).isEqualTo(Map.of("a", 10L));
     }
 
     @Test
-    void a_bookmark_only_moves_on() {
+    void a_bookmark_only_advances_the_version() {
         ObjectCache cache = of(5, object("a", 3));
-        assertThat(cache.upTo(20).complete()).isEqualTo(20);
+        assertThat(cache.upTo(20).completeVersion()).isEqualTo(20);
         assertThat(cache.upTo(4)).isEqualTo(cache);
     }
 }

@@ -81,7 +81,7 @@ class PatroniRoleTest extends OnApiServer {
 
     @ParameterizedTest
     @EnumSource
-    void aClusterRunsAndIsRemoved(TestNamespace.Mode mode) throws Exception {
+    void a_cluster_runs_and_is_removed(TestNamespace.Mode mode) throws Exception {
         TestNamespace namespace = restricted(mode);
         DistributedConfigStore store = closing(namespace.open("a"));
         applied(store.keepSession(TTL, soon()));
@@ -111,7 +111,7 @@ class PatroniRoleTest extends OnApiServer {
 
     @ParameterizedTest
     @EnumSource
-    void aRemovalLeavesOtherGroupsAndOtherObjectsWithTheLabels(TestNamespace.Mode mode)
+    void a_removal_leaves_other_groups_and_other_objects_with_the_labels(TestNamespace.Mode mode)
             throws Exception {
         TestNamespace namespace = restricted(mode);
         populate(group(namespace, 10));
@@ -133,7 +133,7 @@ class PatroniRoleTest extends OnApiServer {
     }
 
     @Test
-    void aRemovalNeedsNoPermissionToChangePods() throws Exception {
+    void a_removal_needs_no_permission_to_change_pods() throws Exception {
         TestNamespace namespace = restricted(TestNamespace.Mode.ENDPOINTS);
         DistributedConfigStore store = closing(namespace.open("a"));
         populate(store);
@@ -154,7 +154,7 @@ class PatroniRoleTest extends OnApiServer {
 
     /// The annotation would keep the leader's address from the EndpointSlices.
     @Test
-    void allEndpointsButTheLeadersAreProtectedFromTheEndpointsController() throws Exception {
+    void all_endpoints_but_the_leaders_are_protected_from_the_endpoints_controller() throws Exception {
         TestNamespace namespace = restricted(TestNamespace.Mode.ENDPOINTS);
 
         populate(closing(namespace.open("a")));

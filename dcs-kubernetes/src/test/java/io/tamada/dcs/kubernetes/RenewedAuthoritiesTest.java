@@ -26,9 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RenewedAuthoritiesTest {
 
-    private static Answer asked(Api api, int seconds) throws InterruptedException {
+    private static ApiReply asked(KubernetesApi api, int seconds) throws InterruptedException {
         Duration patience = Eventually.scaled(Duration.ofSeconds(seconds));
-        return api.ask(
+        return api.sendRequest(
                 ApiRequest.get("default", "configmaps", "a"),
                 Deadline.after(new SystemTime(), patience));
     }
@@ -53,7 +53,7 @@ class RenewedAuthoritiesTest {
 
     @Test
     @Tag("slow")
-    void a_renewed_authority_counts_without_a_restart(@TempDir Path folder) throws Exception {
+    void a_renewed_ca_certificate_takes_effect_without_a_restart(@TempDir Path folder) throws Exception {
         Certificates before = Certificates.authority(folder.resolve("before"));
         Certificates now = Certificates.authority(folder.resolve("now"));
         Path account = Files.createDirectory(folder.resolve("account"));
@@ -69,7 +69,7 @@ class RenewedAuthoritiesTest {
                         "127.0.0.1",
                         "KUBERNETES_SERVICE_PORT",
                         Integer.toString(server.getAddress().getPort()));
-        try (Api api = new Api(settings, Credentials.of(settings, environment, account))) {
+        try (KubernetesApi api = new KubernetesApi(settings, Credentials.of(settings, environment, account))) {
             // A refusal takes the whole deadline, and a JVM's first handshake can take longer.
             Eventually.await(
                     "a handshake is refused",
@@ -80,7 +80,7 @@ class RenewedAuthoritiesTest {
                                             "TLS failure: the peer's certificate is not trusted"));
             Files.writeString(authorities, Files.readString(now.ca()));
             Files.setLastModifiedTime(authorities, FileTime.from(Instant.now().plusSeconds(5)));
-            assertThat(asked(api, 60)).isInstanceOf(Answer.Answered.class);
+            assertThat(asked(api, 60)).isInstanceOf(ApiReply.Answered.class);
         } finally {
             server.stop(0);
         }

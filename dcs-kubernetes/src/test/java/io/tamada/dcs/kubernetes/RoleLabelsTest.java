@@ -36,7 +36,7 @@ class RoleLabelsTest {
         "RUNNING, PRIMARY, false, ,",
         "RUNNING, DEMOTED, false, demoted, demoted",
     })
-    void roles(
+    void the_labels_follow_state_role_and_lease(
             PostgresState state,
             MemberRole role,
             boolean leads,
@@ -60,7 +60,7 @@ class RoleLabelsTest {
     }
 
     @Test
-    void while_data_is_made_the_pod_bears_more_labels() {
+    void the_pod_has_the_bootstrap_labels_while_its_data_is_created() {
         assertThat(LABELS.of(member(PostgresState.CREATING_REPLICA, MemberRole.REPLICA), false))
                 .containsEntry("busy", "yes");
         assertThat(LABELS.of(member(PostgresState.RUNNING, MemberRole.REPLICA), false))

@@ -63,12 +63,12 @@ final class ScriptedApi implements AutoCloseable {
     }
 
     /// A client of it, or of what stands between.
-    static Api client(int port) {
+    static KubernetesApi client(int port) {
         return client(port, false);
     }
 
     /// A client that has looked up these servers behind this one.
-    Api bypassedFor(ScriptedApi... servers) throws InterruptedException {
+    KubernetesApi bypassedFor(ScriptedApi... servers) throws InterruptedException {
         String ports =
                 Stream.of(servers)
                         .map(each -> "{\"name\":\"https\",\"port\":" + each.port() + "}")
@@ -80,14 +80,14 @@ final class ScriptedApi implements AutoCloseable {
                          "subsets":[{"addresses":[{"ip":"127.0.0.1"}],"ports":[%s]}]}
                         """
                                 .formatted(ports)));
-        Api api = client(port(), true);
+        KubernetesApi api = client(port(), true);
         api.findServers(Deadline.after(new SystemTime(), Eventually.LIMIT));
         says(_ -> Reply.failure(404));
         return api;
     }
 
-    private static Api client(int port, boolean bypasses) {
-        return new Api(
+    private static KubernetesApi client(int port, boolean bypasses) {
+        return new KubernetesApi(
                 KubernetesSettings.of(
                         ConfigDocument.of(
                                 Map.of(

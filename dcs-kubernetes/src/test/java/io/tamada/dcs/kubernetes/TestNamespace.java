@@ -126,7 +126,7 @@ record TestNamespace(KubernetesServer server, String name, Mode mode, Path accou
     DcsConnection connect() {
         KubernetesSettings settings = KubernetesSettings.of(section(Map.of()));
         return new KubernetesConnection(
-                new Api(settings, Credentials.of(settings, environment(), account)),
+                new KubernetesApi(settings, Credentials.of(settings, environment(), account)),
                 settings,
                 Connections.context(section(Map.of()), name));
     }

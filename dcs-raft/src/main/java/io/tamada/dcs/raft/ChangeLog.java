@@ -61,14 +61,14 @@ final class ChangeLog {
     /// Waits for a change after a revision. Returns at once if that revision is ahead of this log, which means that it comes from an earlier Raft group.
     ///
     /// @return null if this node is not the leader
-    Reply.@Nullable Changes await(long since, int millis) throws InterruptedException {
+    RaftReply.@Nullable Changes await(long since, int millis) throws InterruptedException {
         long left = TimeUnit.MILLISECONDS.toNanos(millis);
         lock.lock();
         try {
             while (serving && revision == since && left > 0) {
                 left = moved.awaitNanos(left);
             }
-            return serving ? new Reply.Changes(revision, keysAfter(since)) : null;
+            return serving ? new RaftReply.Changes(revision, keysAfter(since)) : null;
         } finally {
             lock.unlock();
         }

@@ -55,19 +55,19 @@ final class ChangeWatch implements AutoCloseable {
             while (!closed) {
                 // While disconnected, request an immediate response, so that a new leader is
                 // reported even without a change.
-                Reply reply =
-                        client.ask(
+                RaftReply reply =
+                        client.send(
                                 new RaftRequest.Await(revision, connected ? WAIT_MILLIS : 0),
                                 Deadline.after(
                                         time,
                                         Duration.ofMillis(
                                                 connected ? 2 * WAIT_MILLIS : SEARCH_MILLIS)));
-                boolean answered = reply instanceof Reply.Changes;
+                boolean answered = reply instanceof RaftReply.Changes;
                 if (answered != connected) {
                     connected = answered;
                     subscribers.tell(WakeUps.Hint.CONNECTION);
                 }
-                if (reply instanceof Reply.Changes(long now, List<String> keys)) {
+                if (reply instanceof RaftReply.Changes(long now, List<String> keys)) {
                     if (revision >= 0 && now != revision) {
                         subscribers.tell(hints(keys));
                     }

@@ -21,33 +21,33 @@ final class DataCheck {
 
     /// @throws IOException if data is missing or damaged, or a file cannot be opened
     static void verify(RaftDirectory directory) throws IOException {
-        Promises promises = directory.promises();
+        AcknowledgedState acknowledged = directory.acknowledged();
         SegmentLog.Extent log = SegmentLog.check(directory.log());
-        long snapshot = verifySnapshot(directory.snapshot(), promises.snapshot());
+        long snapshot = verifySnapshot(directory.snapshot(), acknowledged.snapshot());
         long last = Math.max(log.last(), snapshot);
 
         if (log.first() > snapshot + 1) {
             throw new IOException("the entries before " + log.first() + " are missing");
         }
-        if (last < promises.index()) {
+        if (last < acknowledged.index()) {
             throw new IOException(
                     "the log ends at entry %d, but this node has stored entry %d"
-                            .formatted(last, promises.index()));
+                            .formatted(last, acknowledged.index()));
         }
         // Earlier releases did not record the last index. A node learns its group's ID from the log, though, so a known ID proves that there was a log.
         if (log.last() == 0 && !directory.isJoining() && directory.groupId().isKnown()) {
             throw new IOException("the log is missing");
         }
 
-        Promises.Vote vote = vote(directory.meta().resolve(VOTE_FILE));
-        if (!vote.includes(promises.vote()) || (last > 0 && vote.term() == 0)) {
+        AcknowledgedState.Vote vote = vote(directory.meta().resolve(VOTE_FILE));
+        if (!vote.includes(acknowledged.vote()) || (last > 0 && vote.term() == 0)) {
             throw new IOException(
                     "the term and vote in " + directory.meta() + " are missing or outdated");
         }
     }
 
     /// Returns the last index that the newest snapshot includes; zero without one.
-    private static long verifySnapshot(Path snapshots, Promises.Snapshot promised)
+    private static long verifySnapshot(Path snapshots, AcknowledgedState.Snapshot recorded)
             throws IOException {
         Path newest = SnapshotFile.newest(snapshots);
         if (newest == null) {
@@ -61,28 +61,28 @@ final class DataCheck {
         }
         var _ = SnapshotFile.read(newest);
 
-        Promises.Snapshot found = identify(newest);
+        AcknowledgedState.Snapshot found = identify(newest);
         LocalSnapshotPbMeta meta =
                 LocalSnapshotPbMeta.parseFrom(
                         message(newest.resolve(SNAPSHOT_META), "jraft.LocalSnapshotPbMeta"));
         if (meta.getMeta().getLastIncludedIndex() != found.index()
                 || meta.getFilesCount() == 0
-                || (found.index() == promised.index() && !found.equals(promised))) {
+                || (found.index() == recorded.index() && !found.equals(recorded))) {
             throw new IOException(newest.resolve(SNAPSHOT_META) + " is damaged");
         }
         return found.index();
     }
 
-    /// Returns the index and checksum of a complete snapshot, to be recorded in [Promises].
-    static Promises.Snapshot identify(Path snapshot) throws IOException {
-        return new Promises.Snapshot(
+    /// Returns the index and checksum of a complete snapshot, to be recorded in [AcknowledgedState].
+    static AcknowledgedState.Snapshot identify(Path snapshot) throws IOException {
+        return new AcknowledgedState.Snapshot(
                 SnapshotFile.index(snapshot),
-                Promises.checksum(InputReader.storedBytes(snapshot.resolve(SNAPSHOT_META))));
+                AcknowledgedState.checksum(InputReader.storedBytes(snapshot.resolve(SNAPSHOT_META))));
     }
 
-    private static Promises.Vote vote(Path file) throws IOException {
+    private static AcknowledgedState.Vote vote(Path file) throws IOException {
         if (Files.notExists(file)) {
-            return Promises.Vote.NONE;
+            return AcknowledgedState.Vote.NONE;
         }
 
         StablePBMeta stored = StablePBMeta.parseFrom(message(file, "jraft.StablePBMeta"));
@@ -90,7 +90,7 @@ final class DataCheck {
         if (!candidate.parse(stored.getVotedfor())) {
             throw new IOException(file + " is damaged");
         }
-        return Promises.Vote.of(stored.getTerm(), candidate);
+        return AcknowledgedState.Vote.of(stored.getTerm(), candidate);
     }
 
     /// Reads a protobuf file of the consensus library: a type name and a message, each preceded by its length. The library's own reader is not used, because it allocates as much memory as a damaged length specifies.

@@ -49,7 +49,7 @@ final class GroupClient implements RaftRequestSender {
 
     private record Pending(CompletableFuture<Attempt> done, Address to) {}
 
-    private volatile @Nullable Route hint;
+    private volatile @Nullable Route lastRoute;
     private final AtomicInteger turn = new AtomicInteger();
 
     /// @param nodes the nodes to try while no leader is known
@@ -71,7 +71,7 @@ final class GroupClient implements RaftRequestSender {
 
     private final AtomicReference<@Nullable Address> lastLeader = new AtomicReference<>();
 
-    private record Attempt(@Nullable Reply reply, boolean sent, String problem) {}
+    private record Attempt(@Nullable RaftReply reply, boolean sent, String problem) {}
 
     /// Where to send a request: to the leader, or to a node that forwards it there.
     private record Route(Address to, Address leader) {
@@ -85,7 +85,7 @@ final class GroupClient implements RaftRequestSender {
     }
 
     @Override
-    public Reply ask(RaftRequest ask, Deadline by) throws InterruptedException {
+    public RaftReply send(RaftRequest request, Deadline by) throws InterruptedException {
         String problem = "deadline expired before the request was sent";
         // Check for an interrupt here, because a request that is answered without waiting would not notice it.
         if (Thread.interrupted()) {
@@ -94,50 +94,50 @@ final class GroupClient implements RaftRequestSender {
         while (!by.hasPassed() && !caller.isClosed()) {
             Route route = next();
             Address to = route.to();
-            int millis = millis(ask, by);
+            int millis = millis(request, by);
             Attempt attempt =
                     to.equals(self) && handler != null
-                            ? new Attempt(handler.answer(ask, millis), true, "")
-                            : remote(route, ask, millis);
+                            ? new Attempt(handler.answer(request, millis), true, "")
+                            : remote(route, request, millis);
             switch (attempt.reply) {
                 case null -> {
                     forget(to);
-                    if (attempt.sent && !ask.repeatable()) {
-                        return new Reply.Failed(attempt.problem);
+                    if (attempt.sent && !request.repeatable()) {
+                        return new RaftReply.Failed(attempt.problem);
                     }
-                    problem = TlsFailures.prevailing(problem, attempt.problem);
+                    problem = TlsFailures.moreInformative(problem, attempt.problem);
                 }
-                case Reply.NotLeader redirect -> {
+                case RaftReply.NotLeader redirect -> {
                     problem = "no Raft leader is known at " + to;
-                    hint = routeAfter(route, redirect);
-                    if (hint != null) {
+                    lastRoute = routeAfter(route, redirect);
+                    if (lastRoute != null) {
                         continue;
                     }
                 }
-                case Reply.Failed(String why) -> {
-                    if (!ask.repeatable()) {
+                case RaftReply.Failed(String why) -> {
+                    if (!request.repeatable()) {
                         return attempt.reply;
                     }
                     problem = why;
                 }
-                case Reply.Decided _,
-                        Reply.Entries _,
-                        Reply.Changes _,
-                        Reply.Joined _,
-                        Reply.Members _,
-                        Reply.Census _,
-                        Reply.Host _ -> {
-                    hint = route;
+                case RaftReply.Decided _,
+                        RaftReply.Entries _,
+                        RaftReply.Changes _,
+                        RaftReply.Joined _,
+                        RaftReply.Members _,
+                        RaftReply.Census _,
+                        RaftReply.Host _ -> {
+                    lastRoute = route;
                     return attempt.reply;
                 }
             }
             Thread.sleep(Math.min(PAUSE_MILLIS, Math.max(1, by.remaining().toMillis())));
         }
-        return new Reply.Failed("DCS unreachable: " + problem);
+        return new RaftReply.Failed("DCS unreachable: " + problem);
     }
 
     /// Returns the route to try after a redirect, or null if the redirect is of no use and another node must be tried.
-    private @Nullable Route routeAfter(Route tried, Reply.NotLeader redirect) {
+    private @Nullable Route routeAfter(Route tried, RaftReply.NotLeader redirect) {
         Address leader = redirect.leader();
         if (leader == null || leader.equals(tried.to()) || !tried.isDirect()) {
             return null;
@@ -149,17 +149,17 @@ final class GroupClient implements RaftRequestSender {
     }
 
     /// Passes the request of another node on to the leader, once.
-    Reply forward(Address leader, RaftRequest ask, int millis) throws InterruptedException {
-        Attempt attempt = remote(new Route(leader), ask, millis);
+    RaftReply forward(Address leader, RaftRequest request, int millis) throws InterruptedException {
+        Attempt attempt = remote(new Route(leader), request, millis);
         if (attempt.reply != null) {
             return attempt.reply;
         }
-        return attempt.sent ? new Reply.Failed(attempt.problem) : new Reply.NotLeader(null);
+        return attempt.sent ? new RaftReply.Failed(attempt.problem) : new RaftReply.NotLeader(null);
     }
 
     @Override
     public void reload(RaftSettings changed) {
-        caller.network().protect(changed.protection());
+        caller.network().setProtection(changed.protection());
         nodes = changed.nodes();
     }
 
@@ -192,24 +192,24 @@ final class GroupClient implements RaftRequestSender {
     }
 
     /// Sends a request to one node, without retries.
-    @Nullable Reply askOne(Address node, RaftRequest ask, int millis) throws InterruptedException {
-        return remote(new Route(node), ask, millis).reply;
+    @Nullable RaftReply sendToNode(Address node, RaftRequest request, int millis) throws InterruptedException {
+        return remote(new Route(node), request, millis).reply;
     }
 
     @Override
-    public Map<Address, Optional<Reply>> askPartners(RaftRequest ask, Deadline by)
+    public Map<Address, Optional<RaftReply>> sendToPartners(RaftRequest request, Deadline by)
             throws InterruptedException {
-        Map<Address, Optional<Reply>> replies = new LinkedHashMap<>();
+        Map<Address, Optional<RaftReply>> replies = new LinkedHashMap<>();
         for (Address node : nodes) {
             if (!node.equals(self)) {
-                replies.put(node, Optional.ofNullable(askOne(node, ask, millis(ask, by))));
+                replies.put(node, Optional.ofNullable(sendToNode(node, request, millis(request, by))));
             }
         }
         return replies;
     }
 
-    private int millis(RaftRequest ask, Deadline by) {
-        long wait = ask instanceof RaftRequest.Await await ? await.millis() : 0;
+    private int millis(RaftRequest request, Deadline by) {
+        long wait = request instanceof RaftRequest.Await await ? await.millis() : 0;
         return (int) Math.max(1, Math.min(by.remaining().toMillis(), attemptMillis + wait));
     }
 
@@ -219,7 +219,7 @@ final class GroupClient implements RaftRequestSender {
             return new Route(local);
         }
 
-        Route known = hint;
+        Route known = lastRoute;
         if (known != null) {
             return known.isDirect() || links.isUnreachable(known.leader())
                     ? known
@@ -238,9 +238,9 @@ final class GroupClient implements RaftRequestSender {
     }
 
     private void forget(Address who) {
-        Route known = hint;
+        Route known = lastRoute;
         if (known != null && known.to().equals(who)) {
-            hint = null;
+            lastRoute = null;
         }
     }
 
@@ -268,24 +268,24 @@ final class GroupClient implements RaftRequestSender {
         }
     }
 
-    private Attempt remote(Route route, RaftRequest ask, int millis) throws InterruptedException {
+    private Attempt remote(Route route, RaftRequest request, int millis) throws InterruptedException {
         Address to = route.to();
         CompletableFuture<Attempt> done = new CompletableFuture<>();
-        if (ask.repeatable()) {
+        if (request.repeatable()) {
             repeatable.add(new Pending(done, to));
         }
 
         caller.call(
                 to,
-                Messages.ASK,
-                RaftRequest.bytes(ask, millis, !route.isDirect()),
+                Messages.DCS_REQUEST,
+                RaftRequest.bytes(request, millis, !route.isDirect()),
                 millis,
-                new Caller.Answer() {
+                new Caller.ResponseCallback() {
                     @Override
                     public void answered(int type, byte[] body) {
                         links.record(to, true);
                         try {
-                            done.complete(new Attempt(Reply.read(body), true, ""));
+                            done.complete(new Attempt(RaftReply.read(body), true, ""));
                         } catch (IOException e) {
                             done.complete(
                                     new Attempt(

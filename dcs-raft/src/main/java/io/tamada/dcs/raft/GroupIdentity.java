@@ -46,7 +46,7 @@ final class GroupIdentity {
 
     /// Presents the ID from the node's data in handshakes. A snapshot taken by an older version can contain the ID even if the directory has no copy.
     void restore() {
-        network.belongTo(applied().orElseGet(directory::groupId));
+        network.setGroup(applied().orElseGet(directory::groupId));
     }
 
     /// Returns when the group has an ID, and this node presents it and has it on disk.
@@ -58,7 +58,7 @@ final class GroupIdentity {
             Thread.sleep(POLL_INTERVAL);
         }
         GroupId id = applied().orElseThrow();
-        network.belongTo(id);
+        network.setGroup(id);
         if (!id.equals(directory.groupId())) {
             directory.saveGroupId(id);
             LOG.log(System.Logger.Level.INFO, "raft: this node belongs to group " + id);
@@ -71,7 +71,7 @@ final class GroupIdentity {
                 new Command.Put(
                         KEY, GroupId.random().toString(), new Command.Condition.Absent(), 0);
         RaftRequest proposal = new RaftRequest.Propose(CommandCodec.bytes(put), true);
-        while (!(group.ask(proposal, Deadline.after(time, TIMEOUT)) instanceof Reply.Decided)) {
+        while (!(group.send(proposal, Deadline.after(time, TIMEOUT)) instanceof RaftReply.Decided)) {
             Thread.sleep(POLL_INTERVAL);
         }
     }

@@ -59,7 +59,7 @@ final class GroupReplacement {
     }
 
     /// Starts a check after a node of another group was rejected. Does not block.
-    void suspect() {
+    void scheduleCheck() {
         if (isLeaderless() && busy.compareAndSet(false, true)) {
             threads.execute(this::check);
         }
@@ -150,8 +150,8 @@ final class GroupReplacement {
                             null,
                             node.settings().timing().connection());
             for (Address other : nodes) {
-                if (client.askOne(other, new RaftRequest.Members(), TIMEOUT_MILLIS)
-                        instanceof Reply.Members(List<StoreServers.Server> servers)) {
+                if (client.sendToNode(other, new RaftRequest.Members(), TIMEOUT_MILLIS)
+                        instanceof RaftReply.Members(List<StoreServers.Server> servers)) {
                     return servers.stream().anyMatch(server -> server.address().equals(self));
                 }
             }

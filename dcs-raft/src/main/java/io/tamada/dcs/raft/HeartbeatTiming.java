@@ -21,22 +21,22 @@ final class HeartbeatTiming {
 
     /// The election timeout is one sixth of the session TTL, so a failed Raft leader is replaced
     /// within one third: well before a primary must demote because the DCS is unreachable.
-    private static final int SHARE = 6;
+    private static final int TTL_DIVISOR = 6;
 
     private static final Duration ELECTION_TIMEOUT_MAX = Duration.ofSeconds(5);
 
     /// The number of consecutive grants with a long TTL that is required before the group slows
     /// down.
-    private static final int GRANTS = 16;
+    private static final int GRANTS_BEFORE_SLOWDOWN = 16;
 
-    private static final Duration SETTLED = Duration.ofSeconds(6);
+    private static final Duration PROPAGATION_DELAY = Duration.ofSeconds(6);
 
     private final RaftSettings.Timing timing;
     private final HeartbeatScaler heartbeats;
     private final LongConsumer timeoutMillis;
     private final ScheduledExecutorService timer;
     private final Deque<Long> ttls = new ArrayDeque<>();
-    private double stretch = 1;
+    private double scaleFactor = 1;
 
     /// @param heartbeats receives the factor for the heartbeat interval
     /// @param timeoutMillis receives the election timeout
@@ -54,25 +54,25 @@ final class HeartbeatTiming {
     /// Records that a session was opened or renewed with this TTL.
     synchronized void granted(long ttlNanos) {
         ttls.addLast(ttlNanos);
-        if (ttls.size() > GRANTS) {
+        if (ttls.size() > GRANTS_BEFORE_SLOWDOWN) {
             ttls.removeFirst();
         }
-        boolean known = ttls.size() == GRANTS;
-        double wanted = known && !timing.given() ? stretchFor(Collections.min(ttls)) : 1;
-        if (wanted == stretch) {
+        boolean known = ttls.size() == GRANTS_BEFORE_SLOWDOWN;
+        double wanted = known && !timing.isConfigured() ? scaleFactorFor(Collections.min(ttls)) : 1;
+        if (wanted == scaleFactor) {
             return;
         }
-        boolean slower = wanted > stretch;
-        stretch = wanted;
+        boolean slower = wanted > scaleFactor;
+        scaleFactor = wanted;
         Runnable timeout =
                 () -> timeoutMillis.accept((long) (timing.election().toMillis() * wanted));
         Runnable scaler = () -> heartbeats.stretch(wanted);
         after(Duration.ZERO, wanted, slower ? timeout : scaler);
-        after(SETTLED, wanted, slower ? scaler : timeout);
+        after(PROPAGATION_DELAY, wanted, slower ? scaler : timeout);
     }
 
-    private double stretchFor(long ttlNanos) {
-        long timeout = Math.min(ttlNanos / SHARE, ELECTION_TIMEOUT_MAX.toNanos());
+    private double scaleFactorFor(long ttlNanos) {
+        long timeout = Math.min(ttlNanos / TTL_DIVISOR, ELECTION_TIMEOUT_MAX.toNanos());
         return Math.max(1, (double) timeout / timing.election().toNanos());
     }
 
@@ -84,7 +84,7 @@ final class HeartbeatTiming {
                     timer.schedule(
                             () -> {
                                 synchronized (this) {
-                                    if (stretch == wanted) {
+                                    if (scaleFactor == wanted) {
                                         change.run();
                                     }
                                 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// A node without data first queries the others. If one of them has a log, the group exists, and
 /// this node is new or has lost its data. It starts without a member list, does not vote
 /// ([VoteGate]), and requests to be added. It votes once it has applied everything that was
-/// committed when the leader responded. If none has a log, they form a new group ([Founding]).
+/// committed when the leader responded. If none has a log, they form a new group ([GroupFormation]).
 ///
 /// A node with damaged data moves it aside once the others have elected a leader without it,
 /// because that leader has every acknowledged entry. It then joins like a node that has lost its
@@ -31,10 +31,10 @@ final class Membership implements AutoCloseable {
                     .after(AlarmCode.SHORT_GRACE);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
     private static final int PAUSE_MILLIS = 100;
-    private static final Duration ASK_AGAIN = Duration.ofSeconds(30);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private final RaftNode node;
-    private final Founding founding;
+    private final GroupFormation formation;
     private final RaftDirectory directory;
     private final VoteGate gate;
     private final GroupIdentity identity;
@@ -45,14 +45,14 @@ final class Membership implements AutoCloseable {
 
     Membership(
             RaftNode node,
-            Founding founding,
+            GroupFormation formation,
             RaftDirectory directory,
             VoteGate gate,
             GroupIdentity identity,
             GroupClient client,
             TimeSource time) {
         this.node = node;
-        this.founding = founding;
+        this.formation = formation;
         this.directory = directory;
         this.gate = gate;
         this.identity = identity;
@@ -67,7 +67,7 @@ final class Membership implements AutoCloseable {
                                 node.self()
                                         + " was removed from the voters of the embedded DCS, and has not been added again yet",
                                 "check that the other voters can connect to it; to keep it out, stop it or remove raft.self_addr"))
-                : founding.problems();
+                : formation.problems();
     }
 
     void start() {
@@ -80,7 +80,7 @@ final class Membership implements AutoCloseable {
             if (node.isDamaged()) {
                 replaceData();
             } else if (directory.isFresh()) {
-                foundOrJoin();
+                formOrJoinGroup();
             }
             long index = join();
             while (node.appliedIndex() < index) {
@@ -88,7 +88,7 @@ final class Membership implements AutoCloseable {
             }
             identity.establish();
             if (directory.isJoining()) {
-                outlastElections(begun);
+                awaitEndOfElections(begun);
                 directory.joined();
                 LOG.log(
                         System.Logger.Level.INFO,
@@ -97,7 +97,7 @@ final class Membership implements AutoCloseable {
                                 + " has caught up with the group and is now a voter");
             }
             gate.open();
-            stayMember();
+            rejoinWhenRemoved();
         } catch (InterruptedException _) {
             // The node is being closed.
         } catch (IOException | RuntimeException e) {
@@ -106,10 +106,10 @@ final class Membership implements AutoCloseable {
     }
 
     private void replaceData() throws InterruptedException, IOException {
-        Reply reply;
+        RaftReply reply;
         do {
-            reply = client.ask(new RaftRequest.Members(), Deadline.after(time, ASK_AGAIN));
-        } while (!(reply instanceof Reply.Members));
+            reply = client.send(new RaftRequest.Members(), Deadline.after(time, REQUEST_TIMEOUT));
+        } while (!(reply instanceof RaftReply.Members));
         LOG.log(
                 System.Logger.Level.WARNING,
                 "raft: "
@@ -119,8 +119,8 @@ final class Membership implements AutoCloseable {
         node.startConsensus(List.of());
     }
 
-    private void foundOrJoin() throws InterruptedException, IOException {
-        Optional<Address> member = founding.awaitDecision();
+    private void formOrJoinGroup() throws InterruptedException, IOException {
+        Optional<Address> member = formation.awaitDecision();
         if (member.isPresent()) {
             LOG.log(
                     System.Logger.Level.INFO,
@@ -129,17 +129,17 @@ final class Membership implements AutoCloseable {
             node.startConsensus(List.of());
         } else {
             gate.open();
-            node.foundGroup();
+            node.formGroup();
         }
     }
 
     /// Rejoins the group if this node has been removed from it. A node that was removed while it was disconnected is not notified, so it checks the list of voters whenever it knows no leader.
-    private void stayMember() throws InterruptedException {
+    private void rejoinWhenRemoved() throws InterruptedException {
         while (true) {
             Thread.sleep(CHECK_INTERVAL);
             if (node.handler().leader() == null
-                    && client.ask(new RaftRequest.Members(), Deadline.after(time, CHECK_INTERVAL))
-                            instanceof Reply.Members(var voters)
+                    && client.send(new RaftRequest.Members(), Deadline.after(time, CHECK_INTERVAL))
+                            instanceof RaftReply.Members(var voters)
                     && voters.stream()
                             .noneMatch(voter -> voter.address().equals(node.self().toString()))) {
                 LOG.log(
@@ -155,9 +155,9 @@ final class Membership implements AutoCloseable {
     /// Repeats the join request until the leader confirms membership.
     private long join() throws InterruptedException {
         while (true) {
-            Reply reply =
-                    client.ask(new RaftRequest.Join(node.self()), Deadline.after(time, ASK_AGAIN));
-            if (reply instanceof Reply.Joined(long index)) {
+            RaftReply reply =
+                    client.send(new RaftRequest.Join(node.self()), Deadline.after(time, REQUEST_TIMEOUT));
+            if (reply instanceof RaftReply.Joined(long index)) {
                 return index;
             }
         }
@@ -165,9 +165,9 @@ final class Membership implements AutoCloseable {
 
     /// Waits for any election in progress to end. A vote cast before the data was lost can affect
     /// at most that election.
-    private void outlastElections(long begunNanos) throws InterruptedException {
+    private void awaitEndOfElections(long begunNanos) throws InterruptedException {
         RaftSettings.Timing timing = node.settings().timing();
-        Duration wait = timing.election().plus(timing.spread()).multipliedBy(3);
+        Duration wait = timing.election().plus(timing.jitter()).multipliedBy(3);
         while (time.nanos() - begunNanos < wait.toNanos()) {
             Thread.sleep(PAUSE_MILLIS);
         }

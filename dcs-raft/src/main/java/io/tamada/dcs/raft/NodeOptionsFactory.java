@@ -27,7 +27,7 @@ final class NodeOptionsFactory {
 
     /// How often the library checks for reads that it failed to complete. It takes this interval
     /// from the option that later holds the election timeout jitter; see [RaftNode#startConsensus].
-    private static final int FORGOTTEN_READERS_MILLIS = 10_000;
+    private static final int PENDING_READ_SCAN_MILLIS = 10_000;
 
     private NodeOptionsFactory() {}
 
@@ -45,7 +45,7 @@ final class NodeOptionsFactory {
         options.setLogUri(directory.log().toString());
         options.setRaftMetaUri(directory.meta().toString());
         options.setSnapshotUri(directory.snapshot().toString());
-        options.setServiceFactory(new Factory(log, directory.promises()));
+        options.setServiceFactory(new Factory(log, directory.acknowledged()));
         options.setElectionTimeoutMs((int) timing.election().toMillis());
         options.setRpcConnectTimeoutMs((int) Math.max(50, timing.heartbeat().toMillis()));
         options.setRpcDefaultTimeout((int) timing.connection().toMillis());
@@ -69,7 +69,7 @@ final class NodeOptionsFactory {
         options.setMaxBodySize(MESSAGE_BYTES);
         // The library sends one message more than this option says.
         options.setMaxReplicatorInflightMsgs(MESSAGES_IN_FLIGHT - 1);
-        options.setMaxElectionDelayMs(FORGOTTEN_READERS_MILLIS);
+        options.setMaxElectionDelayMs(PENDING_READ_SCAN_MILLIS);
         options.setElectionHeartbeatFactor(timing.heartbeatsPerElection());
         return options;
     }
@@ -80,23 +80,23 @@ final class NodeOptionsFactory {
                 1, "raft-append", QUEUE * 4, true);
     }
 
-    static SegmentLog log(RaftDirectory directory, SegmentLog.Appending appending) {
-        return new SegmentLog(directory.log(), SEGMENT_BYTES, appending, directory.promises());
+    static SegmentLog log(RaftDirectory directory, SegmentLog.AppendListener appending) {
+        return new SegmentLog(directory.log(), SEGMENT_BYTES, appending, directory.acknowledged());
     }
 
     private static final class Factory extends DefaultJRaftServiceFactory {
         private final LogStorage log;
 
-        private final Promises promises;
+        private final AcknowledgedState acknowledged;
 
-        Factory(LogStorage log, Promises promises) {
+        Factory(LogStorage log, AcknowledgedState acknowledged) {
             this.log = log;
-            this.promises = promises;
+            this.acknowledged = acknowledged;
         }
 
         @Override
         public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions raftOptions) {
-            return new RecordedVotes(uri, raftOptions, promises);
+            return new RecordedVotes(uri, raftOptions, acknowledged);
         }
 
         @Override

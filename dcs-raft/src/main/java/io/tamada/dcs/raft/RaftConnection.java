@@ -28,8 +28,8 @@ record RaftConnection(RaftRequestSender client, Runnable release, Context contex
 
     @Override
     public Listing clusters(Deadline by) throws InterruptedException {
-        Reply reply = client.ask(new RaftRequest.Range(KeyPaths.prefixOf(context.namespace())), by);
-        if (reply instanceof Reply.Entries(var entries)) {
+        RaftReply reply = client.send(new RaftRequest.Range(KeyPaths.prefixOf(context.namespace())), by);
+        if (reply instanceof RaftReply.Entries(var entries)) {
             return new Listing.Seen(
                     entries.stream()
                             .flatMap(entry ->

@@ -35,12 +35,12 @@ final class RaftDirectory implements AutoCloseable {
 
     private final Path directory;
     private final FileChannel lockChannel;
-    private final Promises promises;
+    private final AcknowledgedState acknowledged;
 
     private RaftDirectory(Path directory, FileChannel lockChannel) {
         this.directory = directory;
         this.lockChannel = lockChannel;
-        this.promises = new Promises(directory.resolve("promised"));
+        this.acknowledged = new AcknowledgedState(directory.resolve("promised"));
     }
 
     /// Creates the directory if necessary, and locks it.
@@ -51,7 +51,7 @@ final class RaftDirectory implements AutoCloseable {
                 dataDir.resolve("raft-" + self.host().replace(':', '_') + "_" + self.port());
         try {
             DurableFiles.createDirectories(directory);
-            closeToOthers(directory);
+            restrictToOwner(directory);
             RaftDirectory opened = new RaftDirectory(directory, locked(directory));
             try {
                 opened.checkFormat();
@@ -59,7 +59,7 @@ final class RaftDirectory implements AutoCloseable {
                     // The group ID belongs to the data, which has been removed.
                     Files.deleteIfExists(opened.groupIdFile());
                     Files.deleteIfExists(opened.superseded());
-                    opened.promises.reset(false);
+                    opened.acknowledged.reset(false);
                 }
                 return opened;
             } catch (IOException | RuntimeException e) {
@@ -78,7 +78,7 @@ final class RaftDirectory implements AutoCloseable {
     }
 
     /// Restricts the directory to its owner. The library creates its files with the umask, so the directory's mode is their only protection, and a copied or restored directory may have a wider one.
-    private static void closeToOthers(Path directory) {
+    private static void restrictToOwner(Path directory) {
         try {
             var permissions = Files.getPosixFilePermissions(directory);
             if (permissions.retainAll(PosixFilePermissions.fromString("rwx------"))) {
@@ -146,8 +146,8 @@ final class RaftDirectory implements AutoCloseable {
         write(file, FORMAT);
     }
 
-    Promises promises() {
-        return promises;
+    AcknowledgedState acknowledged() {
+        return acknowledged;
     }
 
     /// Records the newest snapshot, after one was taken or loaded.
@@ -155,7 +155,7 @@ final class RaftDirectory implements AutoCloseable {
         try {
             Path newest = SnapshotFile.newest(snapshot());
             if (newest != null) {
-                promises.stored(DataCheck.identify(newest));
+                acknowledged.stored(DataCheck.identify(newest));
             }
         } catch (IOException _) {
             // A newer snapshot is replacing this one, and will be recorded instead.
@@ -185,7 +185,7 @@ final class RaftDirectory implements AutoCloseable {
 
     /// Describes the damage to the node's data, or returns null if the data is complete.
     @Nullable String damage() {
-        if (Files.exists(givenUp())) {
+        if (Files.exists(setAsideMarker())) {
             return "an earlier attempt to move it aside was interrupted";
         }
         if (isSuperseded()) {
@@ -211,7 +211,7 @@ final class RaftDirectory implements AutoCloseable {
     ///
     /// @return the directory with the moved data
     Path setAside() throws IOException {
-        write(givenUp(), "this node's data was damaged and is being set aside\n");
+        write(setAsideMarker(), "this node's data was damaged and is being set aside\n");
         beginJoining();
         Path aside = directory.resolve(isSuperseded() ? "group-" + idIn(superseded()) : "damaged");
         DurableFiles.createDirectories(aside);
@@ -225,7 +225,7 @@ final class RaftDirectory implements AutoCloseable {
             sync();
             Files.delete(superseded());
         }
-        Files.delete(givenUp());
+        Files.delete(setAsideMarker());
         sync();
         return aside;
     }
@@ -256,23 +256,23 @@ final class RaftDirectory implements AutoCloseable {
         return directory.resolve("superseded");
     }
 
-    private Path givenUp() {
+    private Path setAsideMarker() {
         return directory.resolve("given-up");
     }
 
     /// True from [#beginJoining] to [#joined]: the node may have lost votes and entries that it
     /// acknowledged.
     boolean isJoining() {
-        return Files.exists(joining()) || promises.isJoining();
+        return Files.exists(joining()) || acknowledged.isJoining();
     }
 
     void beginJoining() throws IOException {
         write(joining(), "this node has not caught up with its group yet\n");
-        promises.reset(true);
+        acknowledged.reset(true);
     }
 
     void joined() throws IOException {
-        promises.joined();
+        acknowledged.joined();
         Files.deleteIfExists(joining());
         sync();
     }
@@ -310,7 +310,7 @@ final class RaftDirectory implements AutoCloseable {
     }
 
     /// Whether this many bytes can be written here now.
-    boolean hasRoomFor(int bytes) {
+    boolean hasFreeSpaceFor(int bytes) {
         Path trial = directory.resolve("trial");
         try {
             try (FileChannel out =

@@ -15,7 +15,7 @@ import io.tamada.dcs.raft.machine.CommandCodec;
 import io.tamada.dcs.raft.machine.KvEntry;
 import io.tamada.dcs.raft.machine.KvMachine;
 import io.tamada.dcs.raft.machine.LogClock;
-import io.tamada.dcs.raft.machine.Outcome;
+import io.tamada.dcs.raft.machine.CommandOutcome;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Peers;
 import io.tamada.ha.model.internal.Errors;
@@ -55,7 +55,7 @@ final class RaftMachine extends StateMachineAdapter {
         default void snapshotLoaded() {}
 
         /// A session was opened or renewed.
-        void granted(long ttlNanos);
+        void sessionGranted(long ttlNanos);
 
         /// The node has failed permanently.
         void broken(String problem);
@@ -63,7 +63,7 @@ final class RaftMachine extends StateMachineAdapter {
 
     /// A proposed command that is waiting to be applied.
     static final class Proposal implements Closure {
-        final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        final CompletableFuture<CommandOutcome> outcome = new CompletableFuture<>();
 
         @Override
         public void run(Status status) {
@@ -99,8 +99,8 @@ final class RaftMachine extends StateMachineAdapter {
                 lock.unlock();
             }
             appliedIndex = entries.getIndex();
-            if (step.outcome() instanceof Outcome.SessionGranted(long _, long ttlNanos)) {
-                listener.granted(ttlNanos);
+            if (step.outcome() instanceof CommandOutcome.SessionGranted(long _, long ttlNanos)) {
+                listener.sessionGranted(ttlNanos);
             }
             if (entries.done() instanceof Proposal proposal) {
                 proposal.outcome.complete(step.outcome());
@@ -149,7 +149,7 @@ final class RaftMachine extends StateMachineAdapter {
         return leader;
     }
 
-    private void ledBy(@Nullable Address who) {
+    private void setLeader(@Nullable Address who) {
         leader = who;
         listener.leaderChanged();
     }
@@ -158,24 +158,24 @@ final class RaftMachine extends StateMachineAdapter {
     public void onLeaderStart(long term) {
         clock.lead(term);
         changes.serve(true);
-        ledBy(self);
+        setLeader(self);
     }
 
     @Override
     public void onLeaderStop(@Nullable Status status) {
         clock.follow();
         changes.serve(false);
-        ledBy(null);
+        setLeader(null);
     }
 
     @Override
     public void onStartFollowing(LeaderChangeContext context) {
-        ledBy(Peers.address(context.getLeaderId()));
+        setLeader(Peers.address(context.getLeaderId()));
     }
 
     @Override
     public void onStopFollowing(LeaderChangeContext context) {
-        ledBy(null);
+        setLeader(null);
     }
 
     @Override
@@ -202,7 +202,7 @@ final class RaftMachine extends StateMachineAdapter {
     /// Saves a snapshot. The state is serialized without a lock, because only this thread changes it. The file is written on another thread, so that commands do not wait for the disk.
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
-        byte[] state = CommandCodec.written(machine::save);
+        byte[] state = CommandCodec.toBytes(machine::save);
         PlatformThreads.start("raft-snapshot", () -> done.run(saved(writer, state)));
     }
 

@@ -67,7 +67,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     private static final Duration FIRST_CHECK = Duration.ofSeconds(5);
     private static final int REQUESTS_MAX = 256;
 
-    private static final int ROOM_BYTES = 4 << 20;
+    private static final int FREE_SPACE_BYTES = 4 << 20;
 
     /// The election timeout of the first node of a new group, and the maximum jitter added to it.
     private static final int FIRST_ELECTION_MILLIS = 150;
@@ -88,7 +88,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     private final RaftMachine machine;
     private final RaftRequestHandler handler;
     private final GroupClient client;
-    private final Ticker ticker;
+    private final ExpiryTicker ticker;
     private final @Nullable String damage;
     private final Deadline catchUp;
     private final VoteGate gate;
@@ -102,7 +102,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     private final HeartbeatTiming heartbeatTiming;
     private volatile @Nullable Node node;
     private volatile boolean closed;
-    private volatile boolean founding;
+    private volatile boolean isFormingGroup;
     private final Runnable whenBroken;
     private final AtomicBoolean broken = new AtomicBoolean();
     private int sinceSnapshot;
@@ -112,7 +112,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
             Network network,
             Listener listener,
             RaftDirectory directory,
-            Founding.Quorum quorum,
+            GroupFormation.Quorum quorum,
             String memberKey,
             TimeSource time,
             Runnable whenBroken) {
@@ -131,39 +131,39 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         this.handler = new RaftRequestHandler(machine, log, memberKey);
         this.client =
                 new GroupClient(storeCaller, settings.nodes(), self, handler, timing.connection());
-        this.ticker = new Ticker(machine, handler, timer);
+        this.ticker = new ExpiryTicker(machine, handler, timer);
         this.damage = directory.isFresh() ? null : directory.damage();
         this.catchUp = Deadline.after(time, CATCH_UP);
         this.gate = new VoteGate(!directory.isJoining() && !directory.isFresh() && damage == null);
         RaftRpcHandlers.register(listener, gate, perTask);
         this.scaler = new HeartbeatScaler(timing.heartbeat());
-        this.heartbeatTiming = new HeartbeatTiming(timing, scaler, this::waitForLeader, timer);
+        this.heartbeatTiming = new HeartbeatTiming(timing, scaler, this::setElectionTimeout, timer);
         this.identity = new GroupIdentity(directory, network, machine, client, time);
         this.membership =
                 new Membership(
                         this,
-                        new Founding(this, network, quorum, time),
+                        new GroupFormation(this, network, quorum, time),
                         directory,
                         gate,
                         identity,
                         client,
                         time);
-        listener.answer(Messages.ASK, this::asked);
+        listener.registerHandler(Messages.DCS_REQUEST, this::handleRequest);
         this.replacement = new GroupReplacement(this, directory, network, timer);
-        network.onForeignGroup(replacement::suspect);
+        network.onForeignGroup(replacement::scheduleCheck);
         this.links = new VoterLinks(this, network, time);
     }
 
     /// Locks the directory, binds the port and starts the node. Does not wait for a leader.
     ///
-    /// @param memberKey see [Reply.Host]
+    /// @param memberKey see [RaftReply.Host]
     /// @param whenBroken called when the node has failed permanently; must not block
     /// @throws IllegalArgumentException if the directory or port is unavailable; the message
     ///   includes the fix
     static RaftNode open(
             RaftSettings settings,
             Network network,
-            Founding.Quorum quorum,
+            GroupFormation.Quorum quorum,
             String memberKey,
             TimeSource time,
             Runnable whenBroken) {
@@ -202,7 +202,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         // Restore the group ID first, because a started node can stand for election immediately.
         identity.restore();
         if (damage != null) {
-            handler.hasDamagedLog();
+            handler.markLogDamaged();
             reportDamage();
         } else if (!directory.isFresh()) {
             startConsensus(directory.isJoining() ? List.of() : settings.nodes());
@@ -210,7 +210,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         }
         listener.start();
         membership.start();
-        repeat(new UnreachableLeader(this)::check);
+        repeat(new LeaderReachabilityCheck(this)::check);
         repeat(links::check);
     }
 
@@ -239,9 +239,9 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     /// Starts to transfer the Raft leadership. If the transfer fails, this node remains the leader.
     void transferLeadership(Address successor) {
-        Node here = node;
-        if (here != null) {
-            here.transferLeadershipTo(Peers.of(successor));
+        Node localNode = node;
+        if (localNode != null) {
+            localNode.transferLeadershipTo(Peers.of(successor));
         }
     }
 
@@ -261,7 +261,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     /// Returns an alarm if this node has been waiting too long for its group's data. Otherwise returns the problems of its membership and connections.
     List<Finding> problems() {
-        if (votes() || (damage == null && !directory.isJoining()) || !catchUp.hasPassed()) {
+        if (canVote() || (damage == null && !directory.isJoining()) || !catchUp.hasPassed()) {
             return Stream.concat(membership.problems().stream(), links.problems().stream())
                     .toList();
         }
@@ -286,41 +286,41 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     /// Starts a new group with all configured nodes. One node, chosen deterministically, starts an
     /// election immediately, so the group does not wait for a full election timeout. The others use
     /// their normal timeout.
-    void foundGroup() {
+    void formGroup() {
         startConsensus(settings.nodes());
         Address first =
                 settings.nodes().stream().min(Comparator.comparing(Address::toString)).orElse(self);
         if (self.equals(first)) {
-            standAfter(FIRST_ELECTION_MILLIS, FIRST_ELECTION_SPREAD_MILLIS);
-            founding = true;
+            setElectionTimeoutAndJitter(FIRST_ELECTION_MILLIS, FIRST_ELECTION_SPREAD_MILLIS);
+            isFormingGroup = true;
             // The others may have elected a leader while this node was starting.
-            endFounding();
+            endFormation();
         }
     }
 
-    private void endFounding() {
-        if (founding && handler.leader() != null) {
-            founding = false;
-            waitForLeader(settings.timing().election().toMillis());
+    private void endFormation() {
+        if (isFormingGroup && handler.leader() != null) {
+            isFormingGroup = false;
+            setElectionTimeout(settings.timing().election().toMillis());
         }
     }
 
     /// Sets the election timeout, to which random jitter is added.
-    private void waitForLeader(long millis) {
-        standAfter((int) millis, (int) settings.timing().spread().toMillis());
+    private void setElectionTimeout(long millis) {
+        setElectionTimeoutAndJitter((int) millis, (int) settings.timing().jitter().toMillis());
     }
 
-    private void standAfter(int millis, int spreadMillis) {
-        Node here = node;
-        if (here != null) {
-            here.getRaftOptions().setMaxElectionDelayMs(spreadMillis);
-            here.resetElectionTimeoutMs(millis);
+    private void setElectionTimeoutAndJitter(int millis, int spreadMillis) {
+        Node localNode = node;
+        if (localNode != null) {
+            localNode.getRaftOptions().setMaxElectionDelayMs(spreadMillis);
+            localNode.resetElectionTimeoutMs(millis);
         }
     }
 
-    private boolean leads() {
-        Node here = node;
-        return here != null && here.isLeader(false);
+    private boolean isRaftLeader() {
+        Node localNode = node;
+        return localNode != null && localNode.isLeader(false);
     }
 
     /// Starts the library's node.
@@ -339,14 +339,14 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                             members,
                             machine,
                             log,
-                            new RaftNodeOptions(consensusCaller, gate, this::leads),
+                            new RaftNodeOptions(consensusCaller, gate, this::isRaftLeader),
                             appenders);
             Node started =
                     ScopedValue.where(HeartbeatScaler.OF_NODE, scaler)
                             .call(() ->
                                     RaftServiceFactory.createAndInitRaftNode(GROUP, id, options));
             node = started;
-            waitForLeader(settings.timing().election().toMillis());
+            setElectionTimeout(settings.timing().election().toMillis());
             handler.serve(started);
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
@@ -359,15 +359,15 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         }
     }
 
-    private void asked(Listener.IncomingRequest incoming) throws IOException {
+    private void handleRequest(Listener.IncomingRequest incoming) throws IOException {
         RaftRequest.Received received = RaftRequest.read(incoming.body());
         if (!requestPermits.tryAcquire()) {
-            incoming.answer(Messages.ASK, Reply.bytes(new Reply.NotLeader(null)));
+            incoming.answer(Messages.DCS_REQUEST, RaftReply.bytes(new RaftReply.NotLeader(null)));
             return;
         }
         perTask.execute(() -> {
             try {
-                incoming.answer(Messages.ASK, Reply.bytes(answer(received)));
+                incoming.answer(Messages.DCS_REQUEST, RaftReply.bytes(answer(received)));
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } finally {
@@ -376,19 +376,19 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         });
     }
 
-    private Reply answer(RaftRequest.Received received) throws InterruptedException {
-        Reply reply = handler.answer(received.ask(), received.millis());
-        if (reply instanceof Reply.Census census) {
-            return new Reply.Census(census.hasLog(), votes(), client.unreachable());
+    private RaftReply answer(RaftRequest.Received received) throws InterruptedException {
+        RaftReply reply = handler.answer(received.request(), received.millis());
+        if (reply instanceof RaftReply.Census census) {
+            return new RaftReply.Census(census.hasLog(), canVote(), client.unreachable());
         }
-        if (!(reply instanceof Reply.NotLeader(Address leader, boolean _))
+        if (!(reply instanceof RaftReply.NotLeader(Address leader, boolean _))
                 || leader == null
                 || leader.equals(self)) {
             return reply;
         }
         return received.forward()
-                ? client.forward(leader, received.ask(), received.millis())
-                : new Reply.NotLeader(leader, true);
+                ? client.forward(leader, received.request(), received.millis())
+                : new RaftReply.NotLeader(leader, true);
     }
 
     RaftSettings settings() {
@@ -435,13 +435,13 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     /// Returns the index of the last entry applied here.
     long appliedIndex() {
-        Node here = node;
-        return here == null ? 0 : here.getLastAppliedLogIndex();
+        Node localNode = node;
+        return localNode == null ? 0 : localNode.getLastAppliedLogIndex();
     }
 
     /// Whether the disk has space for more than a full log segment.
-    boolean hasRoom() {
-        return directory.hasRoomFor(ROOM_BYTES);
+    boolean hasFreeSpace() {
+        return directory.hasFreeSpaceFor(FREE_SPACE_BYTES);
     }
 
     boolean isClosed() {
@@ -449,7 +449,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     }
 
     /// False while the node is joining and cannot vote yet.
-    boolean votes() {
+    boolean canVote() {
         return gate.isOpen();
     }
 
@@ -460,15 +460,15 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
                 System.Logger.Level.INFO,
                 leader == null ? "raft: no leader" : "raft: " + leader + " is the leader");
         perTask.execute(() -> {
-            endFounding();
+            endFormation();
             client.leaderChanged();
-            ticker.reconsider();
+            ticker.reschedule();
         });
     }
 
     @Override
     public void applied(int entries) {
-        ticker.reconsider();
+        ticker.reschedule();
         sinceSnapshot += entries;
         if (sinceSnapshot >= SNAPSHOT_EVERY || log.bytes() > LOG_BYTES_MAX) {
             sinceSnapshot = 0;
@@ -483,9 +483,9 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
 
     /// Starts to take a snapshot, after which the library discards old entries.
     void snapshot() {
-        Node here = node;
-        if (here != null) {
-            here.snapshot(status -> {
+        Node localNode = node;
+        if (localNode != null) {
+            localNode.snapshot(status -> {
                 if (status.isOk()) {
                     directory.snapshotStored();
                 } else if (status.getRaftError() != RaftError.EBUSY) {
@@ -498,7 +498,7 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
     }
 
     @Override
-    public void granted(long ttlNanos) {
+    public void sessionGranted(long ttlNanos) {
         heartbeatTiming.granted(ttlNanos);
     }
 
@@ -525,10 +525,10 @@ final class RaftNode implements AutoCloseable, RaftMachine.Listener {
         checks.shutdownNow();
         membership.close();
         ticker.stop();
-        Node here = node;
-        if (here != null) {
-            here.shutdown();
-            joinFor(here, Duration.ofSeconds(5));
+        Node localNode = node;
+        if (localNode != null) {
+            localNode.shutdown();
+            joinFor(localNode, Duration.ofSeconds(5));
         }
         NodeManager.getInstance().removeAddress(Peers.of(self).getEndpoint());
         consensusCaller.close();

@@ -78,30 +78,30 @@ public final class RaftProvider implements DcsProvider {
 
     @Override
     public DistributedConfigStore open(Context context) {
-        return open(context, Founding.Quorum.ALL, false);
+        return open(context, GroupFormation.Quorum.ALL, false);
     }
 
     @Override
     public DistributedConfigStore openForRestore(Context context) {
-        return open(context, Founding.Quorum.ALL, true);
+        return open(context, GroupFormation.Quorum.ALL, true);
     }
 
     @Override
     public DistributedConfigStore reopen(Context context) {
-        return open(context, Founding.Quorum.MAJORITY, true);
+        return open(context, GroupFormation.Quorum.MAJORITY, true);
     }
 
     /// Opens the DCS as a Raft node or as a client.
     ///
-    /// @param bringsData whether the member has or is restoring the cluster's PostgreSQL data. It is false for a program that opens a node only to vote, and never writes a key
+    /// @param hasClusterData whether the member has or is restoring the cluster's PostgreSQL data. It is false for a program that opens a node only to vote, and never writes a key
     private static DistributedConfigStore open(
-            Context context, Founding.Quorum quorum, boolean bringsData) {
+            Context context, GroupFormation.Quorum quorum, boolean hasClusterData) {
         KeyPaths paths = KeyPaths.of(context.namespace(), context.scope(), context.group());
         RaftSettings settings = RaftSettings.of(context.settings());
         Network network = network(settings);
         MemberName member = context.member();
         String memberKey =
-                bringsData && member != null
+                hasClusterData && member != null
                         ? paths.absolute(KeyPaths.MEMBERS + member.value())
                         : "";
         KeyValueStore store =
@@ -118,7 +118,7 @@ public final class RaftProvider implements DcsProvider {
     static RaftStore node(
             RaftSettings settings,
             Network network,
-            Founding.Quorum quorum,
+            GroupFormation.Quorum quorum,
             String memberKey,
             KeyPaths paths,
             TimeSource time) {

@@ -80,25 +80,25 @@ sealed interface RaftRequest {
     ///
     /// @param millis how long the sender waits for the response
     /// @param forward whether a node that is not the leader is to pass it on
-    record Received(RaftRequest ask, int millis, boolean forward) {}
+    record Received(RaftRequest request, int millis, boolean forward) {}
 
     int VERSION = 1;
 
     /// The byte that precedes the type of a request that is to be forwarded. It is sent only to a node that has offered to forward, because older versions do not understand it.
     int FORWARD = 8;
 
-    static byte[] bytes(RaftRequest ask, int millis) {
-        return bytes(ask, millis, false);
+    static byte[] bytes(RaftRequest request, int millis) {
+        return bytes(request, millis, false);
     }
 
-    static byte[] bytes(RaftRequest ask, int millis, boolean forward) {
-        return CommandCodec.written(out -> {
+    static byte[] bytes(RaftRequest request, int millis, boolean forward) {
+        return CommandCodec.toBytes(out -> {
             out.writeByte(VERSION);
             out.writeInt(millis);
             if (forward) {
                 out.writeByte(FORWARD);
             }
-            switch (ask) {
+            switch (request) {
                 case Propose(byte[] command, boolean _) -> {
                     out.writeByte(1);
                     out.write(command);
@@ -142,7 +142,7 @@ sealed interface RaftRequest {
         int millis = Math.clamp(in.readInt(), 0, 120_000);
         int first = in.readUnsignedByte();
         int kind = first == FORWARD ? in.readUnsignedByte() : first;
-        RaftRequest ask =
+        RaftRequest request =
                 switch (kind) {
                     case 1 -> new Propose(in.readAllBytes(), false);
                     case 2 -> new Range(Texts.read(in));
@@ -153,7 +153,7 @@ sealed interface RaftRequest {
                     case 7 -> new Remove(address(Texts.read(in)));
                     default -> throw new IOException("unknown request type " + kind);
                 };
-        return new Received(ask, millis, first == FORWARD);
+        return new Received(request, millis, first == FORWARD);
     }
 
     static Address address(String text) throws IOException {

@@ -9,7 +9,7 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.tamada.dcs.raft.machine.CommandCodec;
 import io.tamada.dcs.raft.machine.LogClock;
-import io.tamada.dcs.raft.machine.Outcome;
+import io.tamada.dcs.raft.machine.CommandOutcome;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.Peers;
 import io.tamada.ha.dcs.StoreServers;
@@ -29,7 +29,7 @@ final class RaftRequestHandler {
     /// The maximum size of a log entry, in bytes.
     static final int COMMAND_MAX = 1 << 20;
 
-    private static final String TOO_LATE = "timed out waiting for a Raft majority";
+    private static final String TIMEOUT_MESSAGE = "timed out waiting for a Raft majority";
 
     private final RaftMachine machine;
     private final LogStorage log;
@@ -38,7 +38,7 @@ final class RaftRequestHandler {
     private volatile boolean damaged;
 
     /// @param log used to check whether this node has a log
-    /// @param memberKey see [Reply.Host]
+    /// @param memberKey see [RaftReply.Host]
     RaftRequestHandler(RaftMachine machine, LogStorage log, String memberKey) {
         this.memberKey = memberKey;
         this.machine = machine;
@@ -46,7 +46,7 @@ final class RaftRequestHandler {
     }
 
     /// Records that this node has a log that cannot be read.
-    void hasDamagedLog() {
+    void markLogDamaged() {
         damaged = true;
     }
 
@@ -56,43 +56,43 @@ final class RaftRequestHandler {
     }
 
     /// Blocks until there is a response, for at most `millis`.
-    Reply answer(RaftRequest ask, int millis) throws InterruptedException {
-        Node here = node;
-        if (ask instanceof RaftRequest.Census) {
+    RaftReply answer(RaftRequest request, int millis) throws InterruptedException {
+        Node localNode = node;
+        if (request instanceof RaftRequest.Census) {
             // A node that installed a snapshot has no entries until the next one arrives.
-            return new Reply.Census(
+            return new RaftReply.Census(
                     damaged || log.getLastLogIndex() > 0 || machine.appliedIndex() > 0);
         }
-        if (ask instanceof RaftRequest.Host) {
-            return new Reply.Host(memberKey);
+        if (request instanceof RaftRequest.Host) {
+            return new RaftReply.Host(memberKey);
         }
-        if (here == null) {
-            return new Reply.NotLeader(null);
+        if (localNode == null) {
+            return new RaftReply.NotLeader(null);
         }
         LogClock.Leadership leadership = machine.clock().leadership();
         // Do not block: on a slow disk, the library holds its lock beyond the caller's deadline.
-        if (leadership == null || !here.isLeader(false)) {
-            return new Reply.NotLeader(leader());
+        if (leadership == null || !localNode.isLeader(false)) {
+            return new RaftReply.NotLeader(leader());
         }
         try {
-            return switch (ask) {
+            return switch (request) {
                 case RaftRequest.Propose(byte[] command, boolean _) ->
-                        propose(here, leadership, command, millis);
-                case RaftRequest.Range(String prefix) -> range(here, prefix, millis);
+                        propose(localNode, leadership, command, millis);
+                case RaftRequest.Range(String prefix) -> range(localNode, prefix, millis);
                 case RaftRequest.Await(long revision, int wait) ->
                         changes(revision, Math.min(wait, millis));
-                case RaftRequest.Join(Address who) -> join(here, leadership, who, millis);
-                case RaftRequest.Members _ -> members(here, millis);
-                case RaftRequest.Remove(Address who) -> remove(here, leadership, who, millis);
+                case RaftRequest.Join(Address who) -> join(localNode, leadership, who, millis);
+                case RaftRequest.Members _ -> members(localNode, millis);
+                case RaftRequest.Remove(Address who) -> remove(localNode, leadership, who, millis);
                 case RaftRequest.Census _, RaftRequest.Host _ ->
-                        new Reply.Failed("not a request for the leader");
+                        new RaftReply.Failed("not a request for the leader");
             };
         } catch (TimeoutException _) {
-            return new Reply.Failed(TOO_LATE);
+            return new RaftReply.Failed(TIMEOUT_MESSAGE);
         } catch (ExecutionException e) {
-            return new Reply.Failed(Errors.text(e.getCause() == null ? e : e.getCause()));
+            return new RaftReply.Failed(Errors.text(e.getCause() == null ? e : e.getCause()));
         } catch (IllegalStateException e) {
-            return new Reply.Failed("the Raft node is shutting down");
+            return new RaftReply.Failed("the Raft node is shutting down");
         }
     }
 
@@ -101,20 +101,20 @@ final class RaftRequestHandler {
         return machine.leader();
     }
 
-    private Reply propose(Node here, LogClock.Leadership leadership, byte[] command, int millis)
+    private RaftReply propose(Node localNode, LogClock.Leadership leadership, byte[] command, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
         String wrong = problemOf(command);
         if (wrong != null) {
-            return new Reply.Failed(wrong);
+            return new RaftReply.Failed(wrong);
         }
         RaftMachine.Proposal proposal = new RaftMachine.Proposal();
         // Passing the term makes the library reject the entry if leadership was lost and regained since it was stamped; see LogClock.
-        here.apply(
+        localNode.apply(
                 new Task(
                         CommandCodec.stamped(leadership.stamp(), command),
                         proposal,
                         leadership.term()));
-        return new Reply.Decided(proposal.outcome.get(millis, TimeUnit.MILLISECONDS));
+        return new RaftReply.Decided(proposal.outcome.get(millis, TimeUnit.MILLISECONDS));
     }
 
     /// Validates a command. An unreadable command in the log would stop every node.
@@ -134,18 +134,18 @@ final class RaftRequestHandler {
         }
     }
 
-    private Reply range(Node here, String prefix, int millis)
+    private RaftReply range(Node localNode, String prefix, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
-        readIndex(here, millis);
-        return new Reply.Entries(machine.range(prefix));
+        readIndex(localNode, millis);
+        return new RaftReply.Entries(machine.range(prefix));
     }
 
     /// Waits until a majority has confirmed this node as leader, and all earlier commits are
     /// applied here.
-    private static long readIndex(Node here, int millis)
+    private static long readIndex(Node localNode, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
         CompletableFuture<Long> confirmed = new CompletableFuture<>();
-        here.readIndex(
+        localNode.readIndex(
                 new byte[0],
                 new ReadIndexClosure(-1) {
                     @Override
@@ -160,65 +160,65 @@ final class RaftRequestHandler {
         return confirmed.get(millis, TimeUnit.MILLISECONDS);
     }
 
-    private Reply changes(long revision, int millis) throws InterruptedException {
-        Reply.Changes changes = machine.changes().await(revision, millis);
-        return changes == null ? new Reply.NotLeader(leader()) : changes;
+    private RaftReply changes(long revision, int millis) throws InterruptedException {
+        RaftReply.Changes changes = machine.changes().await(revision, millis);
+        return changes == null ? new RaftReply.NotLeader(leader()) : changes;
     }
 
-    private Reply join(Node here, LogClock.Leadership leadership, Address who, int millis)
+    private RaftReply join(Node localNode, LogClock.Leadership leadership, Address who, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
         PeerId peer = Peers.of(who);
-        if (here.listPeers().contains(peer)) {
-            settle(here, leadership, millis);
+        if (localNode.listPeers().contains(peer)) {
+            awaitPendingChanges(localNode, leadership, millis);
         } else {
-            agree(done -> here.addPeer(peer, done), millis);
+            changeMembership(done -> localNode.addPeer(peer, done), millis);
         }
-        return new Reply.Joined(readIndex(here, millis));
+        return new RaftReply.Joined(readIndex(localNode, millis));
     }
 
-    private static Reply members(Node here, int millis)
+    private static RaftReply members(Node localNode, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
-        readIndex(here, millis);
-        List<PeerId> heard = here.listAlivePeers();
-        return new Reply.Members(
-                here.listPeers().stream()
+        readIndex(localNode, millis);
+        List<PeerId> alive = localNode.listAlivePeers();
+        return new RaftReply.Members(
+                localNode.listPeers().stream()
                         .map(peer ->
                                 new StoreServers.Server(
                                         Peers.address(peer).toString(),
-                                        peer.equals(here.getLeaderId()),
-                                        heard.contains(peer)))
+                                        peer.equals(localNode.getLeaderId()),
+                                        alive.contains(peer)))
                         .toList());
     }
 
     /// Removes only an unreachable voter. The leader is in contact with a majority, so the
     /// remaining voters still have one.
-    private Reply remove(Node here, LogClock.Leadership leadership, Address who, int millis)
+    private RaftReply remove(Node localNode, LogClock.Leadership leadership, Address who, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
         PeerId peer = Peers.of(who);
-        if (here.listAlivePeers().contains(peer)) {
-            return new Reply.Decided(
-                    new Outcome.Refused(
+        if (localNode.listAlivePeers().contains(peer)) {
+            return new RaftReply.Decided(
+                    new CommandOutcome.Refused(
                             who
                                     + " is still an active voter; stop it first, or it will rejoin the group"));
         }
-        if (here.listPeers().contains(peer)) {
-            agree(done -> here.removePeer(peer, done), millis);
+        if (localNode.listPeers().contains(peer)) {
+            changeMembership(done -> localNode.removePeer(peer, done), millis);
         } else {
-            settle(here, leadership, millis);
+            awaitPendingChanges(localNode, leadership, millis);
         }
-        return new Reply.Decided(new Outcome.Applied(readIndex(here, millis)));
+        return new RaftReply.Decided(new CommandOutcome.Applied(readIndex(localNode, millis)));
     }
 
     /// Waits for pending membership changes. The library lists the members of an uncommitted
     /// change, which can still be lost with its leader. A command proposed now commits after that
     /// change or not at all.
-    private void settle(Node here, LogClock.Leadership leadership, int millis)
+    private void awaitPendingChanges(Node localNode, LogClock.Leadership leadership, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
-        var _ = propose(here, leadership, Ticker.TICK, millis);
+        var _ = propose(localNode, leadership, ExpiryTicker.TICK, millis);
     }
 
     /// Requests a membership change and waits until it is committed.
-    private static void agree(Consumer<Closure> change, int millis)
+    private static void changeMembership(Consumer<Closure> change, int millis)
             throws InterruptedException, ExecutionException, TimeoutException {
         CompletableFuture<Boolean> agreed = new CompletableFuture<>();
         change.accept(status -> {

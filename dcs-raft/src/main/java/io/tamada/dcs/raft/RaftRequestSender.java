@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 interface RaftRequestSender {
 
-    /// Returns the leader's response, or [Reply.Failed] if there was none by the deadline.
-    Reply ask(RaftRequest ask, Deadline by) throws InterruptedException;
+    /// Returns the leader's response, or [RaftReply.Failed] if there was none by the deadline.
+    RaftReply send(RaftRequest request, Deadline by) throws InterruptedException;
 
     /// Sends a request to each configured node other than the local one, without retries.
-    default Map<Address, Optional<Reply>> askPartners(RaftRequest ask, Deadline by)
+    default Map<Address, Optional<RaftReply>> sendToPartners(RaftRequest request, Deadline by)
             throws InterruptedException {
         return Map.of();
     }

@@ -2,7 +2,7 @@ package io.tamada.dcs.raft;
 
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.dcs.raft.wire.GroupSecret;
-import io.tamada.dcs.raft.wire.Protection;
+import io.tamada.dcs.raft.wire.ConnectionSecurity;
 import io.tamada.ha.dcs.StoreSetting;
 import io.tamada.ha.dcs.StoreSetting.Kind;
 import io.tamada.ha.model.ConfigDocument;
@@ -150,16 +150,16 @@ record RaftSettings(
 
     /// The Raft timeouts and intervals.
     ///
-    /// @param election the election timeout, to which a random part of `spread` is added
+    /// @param election the election timeout, to which a random part of `jitter` is added
     /// @param heartbeat the interval between leader heartbeats
     /// @param connection the request timeout
-    /// @param given whether any timing setting is configured; otherwise these are the fastest values, and [HeartbeatTiming] scales them up
+    /// @param isConfigured whether any timing setting is configured; otherwise these are the fastest values, and [HeartbeatTiming] scales them up
     record Timing(
             Duration election,
-            Duration spread,
+            Duration jitter,
             Duration heartbeat,
             Duration connection,
-            boolean given) {
+            boolean isConfigured) {
 
         /// Returns the number of heartbeats per election timeout, which is how the library takes the interval. It must not be rounded down to two: a lost connection costs one heartbeat, and the next would arrive too late.
         int heartbeatsPerElection() {
@@ -240,13 +240,13 @@ record RaftSettings(
     }
 
     /// Returns the passwords and TLS settings for connections. This reads the certificate files.
-    Protection protection() {
+    ConnectionSecurity protection() {
         SSLContext context = tls == null ? null : tls.renewingContext();
         List<GroupSecret> secrets =
                 alternatePassword == null
                         ? List.of(GroupSecret.of(password))
                         : List.of(GroupSecret.of(password), GroupSecret.of(alternatePassword));
-        return new Protection(
+        return new ConnectionSecurity(
                 secrets, context == null ? null : () -> context, tls == null || tlsOptional);
     }
 

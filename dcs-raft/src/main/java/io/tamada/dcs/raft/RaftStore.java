@@ -7,7 +7,7 @@ import io.tamada.dcs.raft.machine.Command;
 import io.tamada.dcs.raft.machine.Command.Condition;
 import io.tamada.dcs.raft.machine.CommandCodec;
 import io.tamada.dcs.raft.machine.KvEntry;
-import io.tamada.dcs.raft.machine.Outcome;
+import io.tamada.dcs.raft.machine.CommandOutcome;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.DcsCapabilities;
 import io.tamada.ha.dcs.Precondition;
@@ -53,7 +53,7 @@ final class RaftStore implements KeyValueStore {
     private volatile boolean closed;
 
     /// The address of this process's voter until the DCS has recorded which member runs it; null afterwards, and for a client.
-    private volatile @Nullable Address unclaimed;
+    private volatile @Nullable Address unrecordedVoter;
 
     /// @param group closed together with this object
     /// @param voter the address of the voter that runs in this process; null for none
@@ -63,7 +63,7 @@ final class RaftStore implements KeyValueStore {
             TimeSource time,
             AutoCloseable group,
             @Nullable Address voter) {
-        this.unclaimed = voter;
+        this.unrecordedVoter = voter;
         this.client = client;
         this.paths = paths;
         this.watch = new ChangeWatch(client, paths, time);
@@ -92,21 +92,21 @@ final class RaftStore implements KeyValueStore {
 
     @Override
     public Range range(Deadline by) throws InterruptedException {
-        Reply reply = ask(new RaftRequest.Range(paths.prefix()), by);
-        String denied = reply instanceof Reply.Failed ? client.denial() : null;
+        RaftReply reply = send(new RaftRequest.Range(paths.prefix()), by);
+        String denied = reply instanceof RaftReply.Failed ? client.denial() : null;
         denial.record(denied);
-        outage = reply instanceof Reply.Failed && denied == null ? client.outage() : null;
+        outage = reply instanceof RaftReply.Failed && denied == null ? client.outage() : null;
 
         return switch (reply) {
-            case Reply.Entries(List<KvEntry> entries) -> new Range.Seen(relative(entries));
-            case Reply.Failed(String problem) -> new Range.Unknown(problem);
-            case Reply.Decided _,
-                    Reply.Changes _,
-                    Reply.Joined _,
-                    Reply.Members _,
-                    Reply.Census _,
-                    Reply.Host _,
-                    Reply.NotLeader _ ->
+            case RaftReply.Entries(List<KvEntry> entries) -> new Range.Seen(relative(entries));
+            case RaftReply.Failed(String problem) -> new Range.Unknown(problem);
+            case RaftReply.Decided _,
+                    RaftReply.Changes _,
+                    RaftReply.Joined _,
+                    RaftReply.Members _,
+                    RaftReply.Census _,
+                    RaftReply.Host _,
+                    RaftReply.NotLeader _ ->
                     new Range.Unknown("unexpected response type");
         };
     }
@@ -140,22 +140,22 @@ final class RaftStore implements KeyValueStore {
             return new WriteResult.Refused("invalid key revision");
         }
         WriteResult result =
-                written(new Command.Put(paths.absolute(key), value, condition, owner), by);
+                write(new Command.Put(paths.absolute(key), value, condition, owner), by);
         if (result.isApplied() && session != null && key.startsWith(KeyPaths.MEMBERS)) {
-            claimVoter(paths.absolute(key), by);
+            recordVoterOwner(paths.absolute(key), by);
         }
         return result;
     }
 
     /// Records in the DCS that this member runs the local voter. After a failure, the next write of the member key tries again.
-    private void claimVoter(String memberKey, Deadline by) throws InterruptedException {
-        Address voter = unclaimed;
+    private void recordVoterOwner(String memberKey, Deadline by) throws InterruptedException {
+        Address voter = unrecordedVoter;
         if (voter != null) {
             Command claim =
                     new Command.Put(
-                            RaftServers.OWNER + voter, memberKey, new Condition.Whatever(), 0);
-            if (written(claim, by).isApplied()) {
-                unclaimed = null;
+                            RaftServers.OWNER_KEY_PREFIX + voter, memberKey, new Condition.Whatever(), 0);
+            if (write(claim, by).isApplied()) {
+                unrecordedVoter = null;
             }
         }
     }
@@ -165,7 +165,7 @@ final class RaftStore implements KeyValueStore {
             throws InterruptedException {
         Condition condition = condition(when);
         // If this DCS cannot have issued the revision, the deletion succeeds only if the key is already missing.
-        return written(
+        return write(
                 new Command.Remove(
                         paths.absolute(key), condition == null ? new Condition.At(-1) : condition),
                 by);
@@ -174,26 +174,26 @@ final class RaftStore implements KeyValueStore {
     @Override
     public WriteResult removeOwned(String key, Session session, Deadline by)
             throws InterruptedException {
-        return switch (verified(new SessionResult.Granted(session), session, by)) {
+        return switch (verifySessionOwner(new SessionResult.Granted(session), session, by)) {
             case SessionResult.Unknown(String problem) -> new WriteResult.Unknown(problem);
             case SessionResult.Lost(String reason) -> new WriteResult.Refused(reason);
             case SessionResult.Granted _, SessionResult.NotOwner _ ->
-                    written(new Command.RemoveOwned(paths.absolute(key), number(session.id())), by);
+                    write(new Command.RemoveOwned(paths.absolute(key), number(session.id())), by);
         };
     }
 
     @Override
     public WriteResult removeAll(Deadline by) throws InterruptedException {
-        return written(new Command.RemoveAll(paths.prefix()), by);
+        return write(new Command.RemoveAll(paths.prefix()), by);
     }
 
-    private WriteResult written(Command command, Deadline by) throws InterruptedException {
-        Reply reply = propose(command, false, by);
+    private WriteResult write(Command command, Deadline by) throws InterruptedException {
+        RaftReply reply = propose(command, false, by);
         return switch (reply) {
-            case Reply.Decided(Outcome.Applied(long revision)) ->
+            case RaftReply.Decided(CommandOutcome.Applied(long revision)) ->
                     new WriteResult.Applied(Revision.of(revision));
-            case Reply.Decided(Outcome.Refused(String reason)) -> new WriteResult.Refused(reason);
-            case Reply.Decided(Outcome.SessionLost _) -> new WriteResult.Refused(SESSION_LOST);
+            case RaftReply.Decided(CommandOutcome.Refused(String reason)) -> new WriteResult.Refused(reason);
+            case RaftReply.Decided(CommandOutcome.SessionLost _) -> new WriteResult.Refused(SESSION_LOST);
             default -> new WriteResult.Unknown(problem(reply));
         };
     }
@@ -206,10 +206,10 @@ final class RaftStore implements KeyValueStore {
             return opened;
         }
         Command put =
-                new Command.Put(mark(session), "", new Condition.Whatever(), number(session.id()));
+                new Command.Put(sessionKey(session), "", new Condition.Whatever(), number(session.id()));
         return switch (propose(put, true, by)) {
-            case Reply.Decided(Outcome.Applied _) -> opened;
-            case Reply.Failed(String problem) -> new SessionResult.Unknown(problem);
+            case RaftReply.Decided(CommandOutcome.Applied _) -> opened;
+            case RaftReply.Failed(String problem) -> new SessionResult.Unknown(problem);
             default -> new SessionResult.Unknown("the new DCS session has expired already");
         };
     }
@@ -217,7 +217,7 @@ final class RaftStore implements KeyValueStore {
     @Override
     public SessionResult renewSession(Session session, @Nullable String ownedKey, Deadline by)
             throws InterruptedException {
-        String owned = ownedKey == null ? mark(session) : paths.absolute(ownedKey);
+        String owned = ownedKey == null ? sessionKey(session) : paths.absolute(ownedKey);
         Command renew =
                 new Command.RenewSession(number(session.id()), bounded(session.ttl()), owned);
         SessionResult renewed = session(renew, by);
@@ -227,32 +227,32 @@ final class RaftStore implements KeyValueStore {
             case SessionResult.NotOwner _ when ownedKey == null ->
                     new SessionResult.Lost(SESSION_LOST);
             case SessionResult.Granted _, SessionResult.NotOwner _ ->
-                    verified(renewed, session, by);
+                    verifySessionOwner(renewed, session, by);
         };
     }
 
     /// Returns the key that proves that a session belongs to this client. The key is deleted when the session ends. A new Raft group numbers its sessions from one again, so a client that has kept running may hold an ID that now belongs to another member. The key is outside every cluster's prefix, because those start with a slash.
-    private String mark(Session session) {
+    private String sessionKey(Session session) {
         return "raft-session/" + session.id() + "/" + identity;
     }
 
     /// Returns the given result if the session belongs to this client. Otherwise reports the session as lost, or as unknown if the check fails.
-    private SessionResult verified(SessionResult result, Session session, Deadline by)
+    private SessionResult verifySessionOwner(SessionResult result, Session session, Deadline by)
             throws InterruptedException {
-        Reply reply = ask(new RaftRequest.Range(mark(session)), by);
-        if (reply instanceof Reply.Entries(List<KvEntry> marks)) {
+        RaftReply reply = send(new RaftRequest.Range(sessionKey(session)), by);
+        if (reply instanceof RaftReply.Entries(List<KvEntry> marks)) {
             return marks.isEmpty() ? new SessionResult.Lost(SESSION_LOST) : result;
         }
         return new SessionResult.Unknown(problem(reply));
     }
 
     private SessionResult session(Command command, Deadline by) throws InterruptedException {
-        Reply reply = propose(command, true, by);
+        RaftReply reply = propose(command, true, by);
         return switch (reply) {
-            case Reply.Decided(Outcome.SessionGranted(long id, long ttl)) ->
+            case RaftReply.Decided(CommandOutcome.SessionGranted(long id, long ttl)) ->
                     new SessionResult.Granted(session(id, ttl));
-            case Reply.Decided(Outcome.SessionLost _) -> new SessionResult.Lost(SESSION_LOST);
-            case Reply.Decided(Outcome.NotOwner(long id, long ttl)) ->
+            case RaftReply.Decided(CommandOutcome.SessionLost _) -> new SessionResult.Lost(SESSION_LOST);
+            case RaftReply.Decided(CommandOutcome.NotOwner(long id, long ttl)) ->
                     new SessionResult.NotOwner(
                             session(id, ttl),
                             "the key is owned by another session or no longer exists");
@@ -260,27 +260,27 @@ final class RaftStore implements KeyValueStore {
         };
     }
 
-    private Reply propose(Command command, boolean repeatable, Deadline by)
+    private RaftReply propose(Command command, boolean repeatable, Deadline by)
             throws InterruptedException {
         byte[] bytes = CommandCodec.bytes(command);
         if (bytes.length > RaftRequestHandler.COMMAND_MAX) {
-            return new Reply.Decided(
-                    new Outcome.Refused(
+            return new RaftReply.Decided(
+                    new CommandOutcome.Refused(
                             "the value has "
                                     + bytes.length
                                     + " bytes, which exceeds the limit of "
                                     + RaftRequestHandler.COMMAND_MAX
                                     + " bytes"));
         }
-        return ask(new RaftRequest.Propose(bytes, repeatable), by);
+        return send(new RaftRequest.Propose(bytes, repeatable), by);
     }
 
-    private Reply ask(RaftRequest ask, Deadline by) throws InterruptedException {
-        return closed ? new Reply.Failed("the DCS client is closed") : client.ask(ask, by);
+    private RaftReply send(RaftRequest request, Deadline by) throws InterruptedException {
+        return closed ? new RaftReply.Failed("the DCS client is closed") : client.send(request, by);
     }
 
-    static String problem(Reply reply) {
-        return reply instanceof Reply.Failed(String problem) ? problem : "unexpected response type";
+    static String problem(RaftReply reply) {
+        return reply instanceof RaftReply.Failed(String problem) ? problem : "unexpected response type";
     }
 
     private static Session session(long id, long ttlNanos) {

@@ -22,11 +22,11 @@ final class Reachability {
 
     /// Whether a node is marked as unreachable. If so, this also starts a probe.
     boolean isUnreachable(Address node) {
-        boolean silent = unreachable.contains(node);
-        if (silent) {
+        boolean isMarked = unreachable.contains(node);
+        if (isMarked) {
             probe(node);
         }
-        return silent;
+        return isMarked;
     }
 
     /// Returns the unreachable nodes, and starts a probe of each.
@@ -50,10 +50,10 @@ final class Reachability {
 
         caller.call(
                 node,
-                Messages.ASK,
+                Messages.DCS_REQUEST,
                 RaftRequest.bytes(new RaftRequest.Census(), timeoutMillis),
                 timeoutMillis,
-                new Caller.Answer() {
+                new Caller.ResponseCallback() {
                     @Override
                     public void answered(int type, byte[] body) {
                         record(node, true);

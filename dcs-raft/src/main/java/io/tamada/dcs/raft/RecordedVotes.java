@@ -5,13 +5,13 @@ import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
 
-/// Stores the term and the vote in the library's file, and also records them in [Promises].
+/// Stores the term and the vote in the library's file, and also records them in [AcknowledgedState].
 final class RecordedVotes extends LocalRaftMetaStorage {
-    private final Promises promises;
+    private final AcknowledgedState acknowledged;
 
-    RecordedVotes(String path, RaftOptions options, Promises promises) {
+    RecordedVotes(String path, RaftOptions options, AcknowledgedState acknowledged) {
         super(path, options);
-        this.promises = promises;
+        this.acknowledged = acknowledged;
     }
 
     @Override
@@ -36,7 +36,7 @@ final class RecordedVotes extends LocalRaftMetaStorage {
 
     private boolean recorded(boolean stored) {
         if (stored) {
-            promises.stored(Promises.Vote.of(getTerm(), getVotedFor()));
+            acknowledged.stored(AcknowledgedState.Vote.of(getTerm(), getVotedFor()));
         }
         return stored;
     }

@@ -25,7 +25,7 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
 
     private RaftSettings settings;
-    private final Founding.Quorum quorum;
+    private final GroupFormation.Quorum quorum;
     private final String memberKey;
     private final Network network;
     private final TimeSource time;
@@ -36,7 +36,7 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     private RecoveringNode(
             RaftSettings settings,
             Network network,
-            Founding.Quorum quorum,
+            GroupFormation.Quorum quorum,
             String memberKey,
             TimeSource time) {
         this.settings = settings;
@@ -54,7 +54,7 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     static RecoveringNode open(
             RaftSettings settings,
             Network network,
-            Founding.Quorum quorum,
+            GroupFormation.Quorum quorum,
             String memberKey,
             TimeSource time) {
         settings.requireProtection();
@@ -69,20 +69,20 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
                 quorum,
                 memberKey,
                 time,
-                () -> PlatformThreads.start("raft-revival", () -> revive(opened)));
+                () -> PlatformThreads.start("raft-revival", () -> reopen(opened)));
     }
 
     /// Reopens a failed node. A node that keeps failing is reopened with increasing delays.
     ///
     /// @param openedNanos when the failed node was opened
-    private void revive(long openedNanos) {
+    private void reopen(long openedNanos) {
         boolean lasted = time.nanos() - openedNanos > PAUSE_MAX.toNanos();
         Duration next = lasted ? PAUSE : pause;
         pause = next.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? next.multipliedBy(2) : PAUSE_MAX;
         try {
             do {
                 Thread.sleep(next);
-            } while (!isReplaced());
+            } while (!tryReopen());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -91,12 +91,12 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     /// Replaces the failed node with a new one.
     ///
     /// @return false if the node cannot be reopened yet, for example for lack of disk space
-    private synchronized boolean isReplaced() {
+    private synchronized boolean tryReopen() {
         if (closed) {
             return true;
         }
         if (!node.isClosed()) {
-            if (!node.hasRoom()) {
+            if (!node.hasFreeSpace()) {
                 return false;
             }
             node.close();
@@ -116,14 +116,14 @@ final class RecoveringNode implements RaftRequestSender, AutoCloseable {
     }
 
     @Override
-    public Reply ask(RaftRequest ask, Deadline by) throws InterruptedException {
-        return node.client().ask(ask, by);
+    public RaftReply send(RaftRequest request, Deadline by) throws InterruptedException {
+        return node.client().send(request, by);
     }
 
     @Override
-    public Map<Address, Optional<Reply>> askPartners(RaftRequest ask, Deadline by)
+    public Map<Address, Optional<RaftReply>> sendToPartners(RaftRequest request, Deadline by)
             throws InterruptedException {
-        return node.client().askPartners(ask, by);
+        return node.client().sendToPartners(request, by);
     }
 
     @Override

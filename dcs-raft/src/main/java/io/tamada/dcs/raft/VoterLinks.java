@@ -23,7 +23,7 @@ final class VoterLinks {
     private final RaftNode node;
     private final Network network;
     private final TimeSource time;
-    private Set<String> suspects = Set.of();
+    private Set<String> failedLastTime = Set.of();
     private volatile List<Finding> problems = List.of();
 
     VoterLinks(RaftNode node, Network network, TimeSource time) {
@@ -48,26 +48,26 @@ final class VoterLinks {
             }
         }
         Duration pause = failed.isEmpty() ? INTERVAL : RETRY;
-        Optional<List<String>> heard = failed.isEmpty() ? Optional.of(List.of()) : heard();
-        failed.keySet().retainAll(heard.orElse(List.of()));
-        if (failed.isEmpty() && heard.isPresent()) {
+        Optional<List<String>> alive = failed.isEmpty() ? Optional.of(List.of()) : votersAliveAtLeader();
+        failed.keySet().retainAll(alive.orElse(List.of()));
+        if (failed.isEmpty() && alive.isPresent()) {
             // Close connections with outdated credentials only now that new connections work. Earlier, a password that the other nodes do not have yet would disconnect this node.
             network.closeOutdated();
         }
         problems =
                 failed.entrySet().stream()
-                        .filter(voter -> suspects.contains(voter.getKey()))
+                        .filter(voter -> failedLastTime.contains(voter.getKey()))
                         .map(voter ->
                                 AlarmCode.DCS_VOTER_UNREACHABLE.finding(
                                         "this member cannot connect to DCS voter %s, although that voter is up: %s"
                                                 .formatted(voter.getKey(), voter.getValue()),
                                         "check the firewalls and the raft section of both hosts; until then the DCS may be unable to elect a new leader"))
                         .toList();
-        suspects = failed.keySet();
+        failedLastTime = failed.keySet();
         return pause;
     }
 
-    private Optional<List<String>> heard() throws InterruptedException {
+    private Optional<List<String>> votersAliveAtLeader() throws InterruptedException {
         return RaftServers.list(node.client(), Deadline.after(time, TIMEOUT))
                         instanceof StoreServers.Listing.Seen(var servers)
                 ? Optional.of(

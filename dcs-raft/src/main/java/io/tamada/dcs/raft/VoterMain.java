@@ -2,7 +2,7 @@ package io.tamada.dcs.raft;
 
 import io.tamada.configuration.ConfigurationReader;
 import io.tamada.configuration.GivenSettings;
-import io.tamada.configuration.launch.NameCache;
+import io.tamada.configuration.launch.DnsCache;
 import io.tamada.configuration.launch.ProcessName;
 import io.tamada.configuration.launch.SystemdJournal;
 import io.tamada.dcs.raft.wire.Address;
@@ -45,8 +45,8 @@ public final class VoterMain {
 
     @SuppressWarnings("SystemExitOutsideMain")
     public static void main(String[] args) throws InterruptedException {
-        ProcessName.adopt();
-        NameCache.shorten();
+        ProcessName.setFromLauncher();
+        DnsCache.shorten();
         if (args.length == 1 && (args[0].equals("--help") || args[0].equals("-h"))) {
             System.out.println(HELP);
             return;
@@ -58,7 +58,7 @@ public final class VoterMain {
             return;
         }
         SystemdJournal.STDERR.markDefaultLog();
-        RecoveringNode node = started(args, System.err);
+        RecoveringNode node = startNode(args, System.err);
         if (node == null) {
             System.exit(1);
             return;
@@ -76,7 +76,7 @@ public final class VoterMain {
 
     /// Prints any warnings and starts the node. On failure, prints one line to `errors` and returns
     /// null.
-    static @Nullable RecoveringNode started(String[] args, PrintStream errors) {
+    static @Nullable RecoveringNode startNode(String[] args, PrintStream errors) {
         try {
             if (args.length != 1) {
                 throw new IllegalArgumentException(USAGE);
@@ -93,18 +93,18 @@ public final class VoterMain {
             }
             for (String warning : VoterCheck.warnings(settings)) {
                 errors.println(
-                        SystemdJournal.STDERR.marked(
+                        SystemdJournal.STDERR.withPriority(
                                 Level.WARNING, "tamada-raft-voter: warning: " + warning));
             }
             return RecoveringNode.open(
                     settings,
                     RaftProvider.network(settings),
-                    Founding.Quorum.ALL,
+                    GroupFormation.Quorum.ALL,
                     "",
                     new SystemTime());
         } catch (IllegalArgumentException e) {
             errors.println(
-                    SystemdJournal.STDERR.marked(
+                    SystemdJournal.STDERR.withPriority(
                             Level.SEVERE,
                             "tamada-raft-voter: " + Errors.text(e).lines().findFirst().orElse("")));
             return null;

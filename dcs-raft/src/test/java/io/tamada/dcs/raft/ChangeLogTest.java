@@ -18,25 +18,25 @@ class ChangeLogTest {
     }
 
     @Test
-    void keysThatChangedAfterARevisionAreTold() throws Exception {
+    void keys_changed_after_a_revision_are_reported() throws Exception {
         changes.changed(6, List.of("b"));
         changes.changed(7, List.of("c"));
-        assertThat(changes.await(5, 0)).isEqualTo(new Reply.Changes(7, List.of("b", "c")));
-        assertThat(changes.await(7, 0)).isEqualTo(new Reply.Changes(7, List.of()));
+        assertThat(changes.await(5, 0)).isEqualTo(new RaftReply.Changes(7, List.of("b", "c")));
+        assertThat(changes.await(7, 0)).isEqualTo(new RaftReply.Changes(7, List.of()));
     }
 
     @Test
-    void aRevisionOfAnEarlierGroupIsNotWaitedFor() throws Exception {
+    void a_revision_of_an_earlier_group_is_not_waited_for() throws Exception {
         assertThat(changes.await(900, Integer.MAX_VALUE))
-                .isEqualTo(new Reply.Changes(5, List.of()));
+                .isEqualTo(new RaftReply.Changes(5, List.of()));
     }
 
     /// No keys stand for any.
     @Test
-    void nothingIsLeftOutWhenASnapshotCameInBetween() throws Exception {
+    void nothing_is_left_out_when_a_snapshot_came_in_between() throws Exception {
         changes.changed(100, List.of());
         changes.changed(101, List.of("b"));
-        assertThat(changes.await(50, 0)).isEqualTo(new Reply.Changes(101, List.of()));
-        assertThat(changes.await(100, 0)).isEqualTo(new Reply.Changes(101, List.of("b")));
+        assertThat(changes.await(50, 0)).isEqualTo(new RaftReply.Changes(101, List.of()));
+        assertThat(changes.await(100, 0)).isEqualTo(new RaftReply.Changes(101, List.of("b")));
     }
 }

@@ -22,7 +22,7 @@ class ChangeWatchTest {
         private boolean there = true;
 
         @Override
-        public synchronized Reply ask(RaftRequest ask, Deadline by) throws InterruptedException {
+        public synchronized RaftReply send(RaftRequest ask, Deadline by) throws InterruptedException {
             RaftRequest.Await question = (RaftRequest.Await) ask;
             boolean asked = there;
             int millis = question.revision() < 0 ? 0 : question.millis();
@@ -31,8 +31,8 @@ class ChangeWatchTest {
                 wait(over.remaining().toMillis() + 1);
             }
             return asked && there && !by.hasPassed()
-                    ? new Reply.Changes(7, List.of())
-                    : new Reply.Failed("nobody answers");
+                    ? new RaftReply.Changes(7, List.of())
+                    : new RaftReply.Failed("nobody answers");
         }
 
         synchronized void is(boolean present) {
@@ -42,12 +42,12 @@ class ChangeWatchTest {
     }
 
     @Test
-    void whoCanAskNobodyDoesNotTryWithoutPause() throws Exception {
+    void a_watch_pauses_between_failed_requests() throws Exception {
         AtomicInteger asked = new AtomicInteger();
         RaftRequestSender closed =
                 (_, _) -> {
                     asked.incrementAndGet();
-                    return new Reply.Failed("this node is closed");
+                    return new RaftReply.Failed("this node is closed");
                 };
         try (ChangeWatch watch = new ChangeWatch(closed, RaftGroup.PATHS, RaftGroup.TIME)) {
             watch.add(_ -> {});
@@ -58,7 +58,7 @@ class ChangeWatchTest {
     }
 
     @Test
-    void aLeaderThatIsThereAgainIsNoticedThoughNothingHasChanged() {
+    void a_returning_leader_is_noticed_without_a_change() {
         Leader leader = new Leader();
         Set<Hint> heard = ConcurrentHashMap.newKeySet();
         try (ChangeWatch watch = new ChangeWatch(leader, RaftGroup.PATHS, RaftGroup.TIME)) {

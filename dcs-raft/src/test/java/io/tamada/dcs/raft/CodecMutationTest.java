@@ -6,7 +6,7 @@ import io.tamada.dcs.raft.machine.Command;
 import io.tamada.dcs.raft.machine.CommandCodec;
 import io.tamada.dcs.raft.machine.KvEntry;
 import io.tamada.dcs.raft.machine.KvMachine;
-import io.tamada.dcs.raft.machine.Outcome;
+import io.tamada.dcs.raft.machine.CommandOutcome;
 import io.tamada.dcs.raft.wire.Address;
 import io.tamada.ha.dcs.StoreServers;
 import io.tamada.testkit.internal.Mutations;
@@ -25,7 +25,7 @@ class CodecMutationTest {
             new Command.Put("key", "value", new Command.Condition.Absent(), 1);
 
     @Test
-    void aDamagedRequestIsRejectedWithAMessage() throws Exception {
+    void a_damaged_request_is_rejected_with_a_message() throws Exception {
         for (RaftRequest ask :
                 List.of(
                         new RaftRequest.Range("/service/"),
@@ -37,20 +37,20 @@ class CodecMutationTest {
     }
 
     @Test
-    void aDamagedReplyIsRejectedWithAMessage() throws Exception {
-        for (Reply reply :
+    void a_damaged_reply_is_rejected_with_a_message() throws Exception {
+        for (RaftReply reply :
                 List.of(
-                        new Reply.Decided(new Outcome.Refused("the key exists")),
-                        new Reply.Entries(List.of(new KvEntry("key", "value", 1, 2))),
-                        new Reply.Changes(3, List.of("a", "b")),
-                        new Reply.Members(List.of(new StoreServers.Server("a:1", true, true))),
-                        new Reply.NotLeader(NODE))) {
-            Mutations.check(Reply.bytes(reply), 300, IOException.class, Reply::read);
+                        new RaftReply.Decided(new CommandOutcome.Refused("the key exists")),
+                        new RaftReply.Entries(List.of(new KvEntry("key", "value", 1, 2))),
+                        new RaftReply.Changes(3, List.of("a", "b")),
+                        new RaftReply.Members(List.of(new StoreServers.Server("a:1", true, true))),
+                        new RaftReply.NotLeader(NODE))) {
+            Mutations.check(RaftReply.bytes(reply), 300, IOException.class, RaftReply::read);
         }
     }
 
     @Test
-    void aDamagedLogEntryIsRejectedWithAMessageOrCanBeApplied() throws Exception {
+    void a_damaged_log_entry_is_rejected_with_a_message_or_can_be_applied() throws Exception {
         for (Command command : List.of(PUT, new Command.RenewSession(1, 1_000, "key"))) {
             Mutations.check(
                     CommandCodec.stamped(5, CommandCodec.bytes(command)).array(),
@@ -64,8 +64,8 @@ class CodecMutationTest {
     }
 
     @Test
-    void aDamagedSnapshotIsNeverLoaded(@TempDir Path folder) throws Exception {
-        byte[] state = CommandCodec.written(machine()::save);
+    void a_damaged_snapshot_is_never_loaded(@TempDir Path folder) throws Exception {
+        byte[] state = CommandCodec.toBytes(machine()::save);
         // Damage that the checksum covers, as a faulty writer would leave it.
         Mutations.check(
                 state,
@@ -85,7 +85,7 @@ class CodecMutationTest {
                 input -> {
                     Files.delete(file);
                     Files.write(file, input);
-                    assertThat(CommandCodec.written(SnapshotFile.read(folder)::save))
+                    assertThat(CommandCodec.toBytes(SnapshotFile.read(folder)::save))
                             .isEqualTo(state);
                 });
     }

@@ -26,7 +26,7 @@ class FullDiskTest {
 
     /// This JVM can't mount anything; one of its own in a name space can.
     @Test
-    void aNodeWhoseDiskWasFullTakesPartAgain() throws Exception {
+    void a_node_whose_disk_was_full_takes_part_again() throws Exception {
         List<String> space = List.of("unshare", "--user", "--map-root-user", "--mount");
         Assumptions.assumeTrue(run(space, "true") == 0, "name spaces are not allowed here");
         int code =
@@ -81,7 +81,7 @@ class FullDiskTest {
                         RaftProvider.node(
                                 settings,
                                 new Network(GroupSecret.of(settings.password()), null),
-                                Founding.Quorum.ALL,
+                                GroupFormation.Quorum.ALL,
                                 "",
                                 RaftGroup.PATHS,
                                 RaftGroup.TIME));

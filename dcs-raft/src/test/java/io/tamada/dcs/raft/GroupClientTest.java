@@ -24,16 +24,16 @@ class GroupClientTest {
     /// Who asks again and again until interrupted, as a node does that wants to join its group, has
     /// to come to an end when the node is closed.
     @Test
-    void anInterruptIsHeededWhenNobodyCanBeAskedAnyMore() throws Exception {
+    void an_interrupt_is_noticed_when_no_node_can_be_asked() throws Exception {
         Caller caller = new Caller(new Network(GroupSecret.of(""), null), timer, 100, 100);
         GroupClient client =
                 new GroupClient(
                         caller, RaftGroup.freeAddresses(1), null, null, Duration.ofSeconds(1));
         caller.close();
-        assertThat(client.ask(new RaftRequest.Members(), RaftGroup.in(60)))
-                .isInstanceOf(Reply.Failed.class);
+        assertThat(client.send(new RaftRequest.Members(), RaftGroup.in(60)))
+                .isInstanceOf(RaftReply.Failed.class);
         Thread.currentThread().interrupt();
         assertThatExceptionOfType(InterruptedException.class)
-                .isThrownBy(() -> client.ask(new RaftRequest.Members(), RaftGroup.in(60)));
+                .isThrownBy(() -> client.send(new RaftRequest.Members(), RaftGroup.in(60)));
     }
 }

@@ -55,7 +55,7 @@ class GroupIdentityTest {
     }
 
     @Test
-    void aNodeOfAnEarlierGroupGivesUpItsDataOnlyToAWorkingSuccessor() throws Exception {
+    void a_node_of_an_earlier_group_gives_up_its_data_only_to_a_working_successor() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder)) {
             // A longer log than the new group will have.
             for (int i = 0; i < 50; i++) {
@@ -79,7 +79,7 @@ class GroupIdentityTest {
                     RaftProvider.node(
                             settings,
                             RaftProvider.network(settings),
-                            Founding.Quorum.MAJORITY,
+                            GroupFormation.Quorum.MAJORITY,
                             "",
                             RaftGroup.PATHS,
                             RaftGroup.TIME)) {
@@ -101,7 +101,7 @@ class GroupIdentityTest {
 
     /// The group has grown, and the first three nodes were never told of the other two.
     @Test
-    void aNodeStaysWithAGroupThatCanStillElectALeader() throws Exception {
+    void a_node_stays_with_a_group_that_can_still_elect_a_leader() throws Exception {
         try (RaftGroup group = RaftGroup.started(5, folder)) {
             write(group.store(2), "old");
             awaitId(group, 0, 1, 2, 3, 4);
@@ -123,7 +123,7 @@ class GroupIdentityTest {
     }
 
     @Test
-    void aNodeDoesNotJoinAGroupThatWasFoundedWithoutIt() throws Exception {
+    void a_node_does_not_join_a_group_that_was_founded_without_it() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder)) {
             awaitId(group, 0, 1, 2);
             IntStream.range(0, 3).forEach(group::stop);
@@ -140,7 +140,7 @@ class GroupIdentityTest {
     }
 
     @Test
-    void aGroupWithoutAnIdGetsOneDuringARollingRestart() throws Exception {
+    void a_group_without_an_id_gets_one_during_a_rolling_restart() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder)) {
             write(group.store(0), "kept");
             String erased = awaitId(group, 0, 1, 2);
@@ -150,14 +150,14 @@ class GroupIdentityTest {
             assertThat(
                             group.node(0)
                                     .client()
-                                    .ask(
+                                    .send(
                                             new RaftRequest.Propose(
                                                     CommandCodec.bytes(remove), true),
                                             in(60)))
-                    .isInstanceOf(Reply.Decided.class);
+                    .isInstanceOf(RaftReply.Decided.class);
             for (int member = 0; member < 3; member++) {
                 Files.delete(data(group, member).resolve("group-id"));
-                group.network(member).belongTo(GroupId.NONE);
+                group.network(member).setGroup(GroupId.NONE);
             }
 
             for (int member = 0; member < 3; member++) {

@@ -81,7 +81,7 @@ class HeartbeatTimingTest {
     }
 
     @Test
-    void nobodyIsImpatientWhileItSlowsDownOrSpeedsUp() {
+    void the_election_timeout_stays_long_enough_while_the_timing_changes() {
         HeartbeatTiming heartbeatTiming = heartbeatTiming(false);
         grant(heartbeatTiming, 15, LONG);
         assertThat(changes).isEmpty();
@@ -98,7 +98,7 @@ class HeartbeatTimingTest {
     }
 
     @Test
-    void aHalfThatCameTooLateIsLeftOut() {
+    void the_second_step_of_a_superseded_change_is_skipped() {
         HeartbeatTiming heartbeatTiming = heartbeatTiming(false);
         grant(heartbeatTiming, 16, LONG);
         grant(heartbeatTiming, 1, Duration.ofSeconds(1));
@@ -108,7 +108,7 @@ class HeartbeatTimingTest {
     }
 
     @Test
-    void whatWasConfiguredStays() {
+    void configured_timing_is_not_scaled() {
         grant(heartbeatTiming(true), 20, LONG);
         timer.comes();
         assertThat(changes).isEmpty();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LibrarySignalTest {
 
     @Test
-    void aNodeLeavesSigusr2ToTheJvm(@TempDir Path folder) throws Exception {
+    void a_node_leaves_sigusr_2_to_the_jvm(@TempDir Path folder) throws Exception {
         try (RaftGroup group = RaftGroup.patient(1, folder)) {
             group.leader();
         }

@@ -55,7 +55,7 @@ class LostFilesTest {
 
     @ParameterizedTest
     @EnumSource
-    void aVoterRejoinsWhicheverFileIs(Harm harm) throws Exception {
+    void a_voter_rejoins_after_any_of_its_files_is_lost_or_damaged(Harm harm) throws Exception {
         try (RaftGroup group = RaftGroup.quick(RaftGroup.freeAddresses(3), folder)) {
             for (String name :
                     List.of(
@@ -81,7 +81,7 @@ class LostFilesTest {
                             .isEqualTo(DISPENSABLE.contains(name));
                 }
                 group.start(2);
-                RaftGroup.await("it votes again after the loss of " + name, group.node(2)::votes);
+                RaftGroup.await("it votes again after the loss of " + name, group.node(2)::canVote);
                 assertThat(keys(group, 2)).contains("before " + name, "after " + name);
             }
         }
@@ -89,7 +89,7 @@ class LostFilesTest {
 
     /// The library's files have no checksum.
     @Test
-    void everyChangedByteOfAVoteOrASnapshotIsNoticed() throws Exception {
+    void every_changed_byte_of_a_vote_or_a_snapshot_is_noticed() throws Exception {
         try (RaftGroup group = RaftGroup.quick(RaftGroup.freeAddresses(1), folder)) {
             group.write(0, "a");
             group.snapshot(0);
@@ -111,7 +111,7 @@ class LostFilesTest {
     }
 
     @Test
-    void theLossOfTheLogIsNoticedInADirectoryOfAnEarlierRelease() throws Exception {
+    void the_loss_of_the_log_is_noticed_in_a_directory_of_an_earlier_release() throws Exception {
         try (RaftGroup group = RaftGroup.quick(RaftGroup.freeAddresses(1), folder)) {
             Eventually.await(
                     "the group's ID", () -> Files.exists(group.directory(0).resolve("group-id")));
@@ -126,7 +126,7 @@ class LostFilesTest {
     }
 
     @Test
-    void withoutAnIntactMajorityItWaitsWithAnAlarm() throws Exception {
+    void without_an_intact_majority_the_voter_waits_and_raises_an_alarm() throws Exception {
         try (RaftGroup group = RaftGroup.quick(RaftGroup.freeAddresses(3), folder)) {
             group.stop(1);
             group.write(0, "acknowledged");
@@ -146,7 +146,7 @@ class LostFilesTest {
                     });
 
             group.start(0);
-            RaftGroup.await("it votes again", group.node(2)::votes);
+            RaftGroup.await("it votes again", group.node(2)::canVote);
             assertThat(keys(group, 2)).contains("acknowledged");
             assertThat(group.node(2).problems()).isEmpty();
         }

@@ -31,34 +31,34 @@ class MembershipTest {
     }
 
     @Test
-    void newNodesWaitForAPartnerThatDoesNotRespondAndThenJoinIt() throws Exception {
+    void new_nodes_wait_for_a_partner_that_does_not_respond_and_then_join_it() throws Exception {
         try (RaftGroup group = new RaftGroup(3, folder)) {
             group.start(0, group.settings(0, "secret", List.of()));
             group.write(0, "kept");
             group.isolate(0);
-            group.start(1, group.settings(1), Founding.Quorum.ALL);
-            group.start(2, group.settings(2), Founding.Quorum.ALL);
+            group.start(1, group.settings(1), GroupFormation.Quorum.ALL);
+            group.start(2, group.settings(2), GroupFormation.Quorum.ALL);
 
             awaitAlarm(group, 1, "may have the cluster: " + group.address(0));
-            assertThat(group.node(2).votes()).isFalse();
+            assertThat(group.node(2).canVote()).isFalse();
 
             group.heal();
-            Eventually.await("both vote", () -> group.node(1).votes() && group.node(2).votes());
+            Eventually.await("both vote", () -> group.node(1).canVote() && group.node(2).canVote());
             assertThat(group.store(2).range(RaftGroup.in(60)).toString()).contains("kept");
             assertThat(group.node(1).problems()).isEmpty();
         }
     }
 
     @Test
-    void aMemberWithDataGoesOnWithoutAPartnerThatIsDownButNotWithoutOneThatRefuses()
+    void a_member_with_data_goes_on_without_a_partner_that_is_down_but_not_without_one_that_refuses()
             throws Exception {
         try (RaftGroup group = new RaftGroup(3, folder)) {
             group.start(0, group.settings(0, "other", all(group)));
-            group.start(1, group.settings(1), Founding.Quorum.MAJORITY);
-            group.start(2, group.settings(2), Founding.Quorum.ALL);
+            group.start(1, group.settings(1), GroupFormation.Quorum.MAJORITY);
+            group.start(2, group.settings(2), GroupFormation.Quorum.ALL);
 
             awaitAlarm(group, 1, "rejected this node's raft.password");
-            assertThat(group.node(1).votes()).isFalse();
+            assertThat(group.node(1).canVote()).isFalse();
 
             group.stop(0);
             group.write(2, "key");
@@ -66,16 +66,16 @@ class MembershipTest {
     }
 
     @Test
-    void aReloadWithoutTheLostPartnerEndsTheWait() throws Exception {
+    void a_reload_without_the_lost_partner_ends_the_wait() throws Exception {
         try (RaftGroup group = new RaftGroup(2, folder)) {
-            group.start(0, group.settings(0), Founding.Quorum.ALL);
+            group.start(0, group.settings(0), GroupFormation.Quorum.ALL);
             group.node(0).reload(group.settings(0, "secret", List.of()));
             group.write(0, "key");
         }
     }
 
     @Test
-    void aVoterThatWasRemovedWhileCutOffVotesAgain() throws Exception {
+    void a_voter_that_was_removed_while_cut_off_votes_again() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder)) {
             Eventually.await("it has joined", () -> !group.network(2).group().equals(GroupId.NONE));
             group.isolate(2);

@@ -21,11 +21,11 @@ class RaftDirectoryTest {
     @TempDir Path base;
 
     @Test
-    void aDamagedSnapshotIsSetAsideAsAWhole() throws Exception {
+    void a_damaged_snapshot_is_set_aside_as_a_whole() throws Exception {
         try (RaftDirectory folder = RaftDirectory.open(base, SELF)) {
             SnapshotFile.write(
                     Files.createDirectories(folder.snapshot().resolve("snapshot_10")),
-                    CommandCodec.written(new KvMachine()::save));
+                    CommandCodec.toBytes(new KvMachine()::save));
             Files.createFile(folder.snapshot().resolve("snapshot_10/__raft_snapshot_meta"));
             Path state = folder.snapshot().resolve("snapshot_10").resolve(SnapshotFile.NAME);
             byte[] bytes = Files.readAllBytes(state);
@@ -43,7 +43,7 @@ class RaftDirectoryTest {
     }
 
     @Test
-    void aDirectoryThatOthersCanReadIsClosedToThem() throws Exception {
+    void a_directory_that_others_can_read_is_restricted_to_its_owner() throws Exception {
         Path directory;
         try (RaftDirectory folder = RaftDirectory.open(base, SELF)) {
             directory = folder.meta().resolveSibling(".");
@@ -57,7 +57,7 @@ class RaftDirectoryTest {
     }
 
     @Test
-    void supersededDataOutlastsLaterDamage() throws Exception {
+    void superseded_data_outlasts_later_damage() throws Exception {
         GroupId id = new GroupId(0x2a);
         try (RaftDirectory folder = RaftDirectory.open(base, SELF)) {
             Files.writeString(Files.createDirectories(folder.meta()).resolve("term"), "7");
@@ -79,7 +79,7 @@ class RaftDirectoryTest {
     }
 
     @Test
-    void whatWasNotSetAsideAsAWholeBeforeACrashIsNotUsed() throws Exception {
+    void data_that_was_only_partly_set_aside_before_a_crash_is_not_used() throws Exception {
         try (RaftDirectory folder = RaftDirectory.open(base, SELF)) {
             Files.createDirectories(folder.meta());
             assertThat(folder.damage()).isNull();
@@ -91,7 +91,7 @@ class RaftDirectoryTest {
     }
 
     @Test
-    void aHugeFileIsTreatedLikeADamagedOne() throws Exception {
+    void a_huge_file_is_treated_like_a_damaged_one() throws Exception {
         Path meta;
         try (RaftDirectory folder = RaftDirectory.open(base, SELF)) {
             meta = Files.createDirectories(folder.meta());

@@ -49,7 +49,7 @@ class RaftFaultsTest {
     }
 
     @Test
-    void aLeaderThatIsCutOffKnowsNothingAndTheOthersGoOn() throws Exception {
+    void an_isolated_leader_serves_no_requests_and_the_others_continue() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder())) {
             write(group.store(0), "a");
             int old = group.leader();
@@ -64,7 +64,7 @@ class RaftFaultsTest {
     }
 
     @Test
-    void whileLeadersComeAndGoNoAcknowledgedWriteIsLostAndNoReadIsStale() throws Exception {
+    void while_leaders_come_and_go_no_acknowledged_write_is_lost_and_no_read_is_stale() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder())) {
             write(group.store(0), "warm");
             CounterHistory history = new CounterHistory(group);
@@ -94,7 +94,7 @@ class RaftFaultsTest {
 
     /// Each connection ends while something is on its way on it.
     @Test
-    void connectionsThatBreakAtWorkAreMadeAnewAndNobodyWaitsForTheOldOnes() throws Exception {
+    void broken_connections_are_replaced_without_waiting_for_a_timeout() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder())) {
             CounterHistory history = new CounterHistory(group);
             history.begin();
@@ -110,7 +110,7 @@ class RaftFaultsTest {
     }
 
     @Test
-    void aLeaseOutlivesAChangeOfLeaderAndEndsAfterItsTime() throws Exception {
+    void a_lease_outlives_a_change_of_leader_and_ends_after_its_time() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder())) {
             Duration ttl = Duration.ofSeconds(4);
             Session session = granted(group.store(0).openSession(ttl, in(20)));
@@ -136,7 +136,7 @@ class RaftFaultsTest {
     }
 
     @Test
-    void whoDoesNotKnowThePasswordGetsAndChangesNothing() throws Exception {
+    void a_client_without_the_password_can_neither_read_nor_write() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder())) {
             write(group.store(0), "a");
             try (RaftStore stranger = group.client("guess");
@@ -166,21 +166,21 @@ class RaftFaultsTest {
     }
 
     @Test
-    void aMemberThatLostItsDataGetsItFromTheOthers() throws Exception {
+    void a_member_that_lost_its_data_gets_it_from_the_others() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder())) {
             write(group.store(0), "a");
             group.stop(2);
             delete(group.directory(2));
             group.start(2);
             assertThat(keys(group.store(2))).containsExactly("a");
-            RaftGroup.await("it votes again", group.node(2)::votes);
+            RaftGroup.await("it votes again", group.node(2)::canVote);
             group.stop(group.leader());
             write(group.store(group.leader()), "b");
         }
     }
 
     @Test
-    void aMemberWhoseLogIsDamagedGetsTheOthersDataOnceTheyHaveAMajority() throws Exception {
+    void a_member_whose_log_is_damaged_gets_the_others_data_once_they_have_a_majority() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder())) {
             // Damage in the last batch counts as a torn write, so the member needs two batches.
             write(group.store(0), "a", "an early entry");
@@ -199,14 +199,14 @@ class RaftFaultsTest {
             group.start(1);
             assertThat(keys(group.store(2))).containsExactly("a", "b");
             RaftGroup.await("it gives its log up", () -> Files.exists(aside.resolve("log")));
-            RaftGroup.await("it votes again", group.node(2)::votes);
+            RaftGroup.await("it votes again", group.node(2)::canVote);
             group.stop(group.leader());
             write(group.store(group.leader()), "c");
         }
     }
 
     @Test
-    void aNodeByItselfWhoseLogIsDamagedSaysWhatToDo() throws Exception {
+    void a_single_node_with_a_damaged_log_reports_the_fix() throws Exception {
         try (RaftGroup group = RaftGroup.started(1, folder())) {
             write(group.store(0), "a");
             write(group.store(0), "b");
@@ -239,7 +239,7 @@ class RaftFaultsTest {
 
     /// Two empty members are a majority, and what was acknowledged lies with the third one alone.
     @Test
-    void membersThatForgotDoNotDecideWithoutTheOneThatKnows() throws Exception {
+    void members_that_lost_their_data_wait_for_the_one_that_has_it() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder())) {
             write(group.store(0), "warm");
             group.stop(1);
@@ -253,12 +253,12 @@ class RaftFaultsTest {
             assertThat(group.store(1).range(in(6))).isInstanceOf(Range.Unknown.class);
             group.start(0);
             assertThat(keys(group.store(1))).containsExactly("a", "warm");
-            RaftGroup.await("member 2 has caught up", group.node(2)::votes);
+            RaftGroup.await("member 2 has caught up", group.node(2)::canVote);
         }
     }
 
     @Test
-    void aNewMemberIsAddedAndCounts() throws Exception {
+    void a_new_member_is_added_as_a_voter() throws Exception {
         try (RaftGroup group = new RaftGroup(4, folder())) {
             List<Address> three = List.of(group.address(0), group.address(1), group.address(2));
             for (int i = 0; i < 3; i++) {
@@ -267,7 +267,7 @@ class RaftFaultsTest {
             write(group.store(0), "a");
             group.start(3);
             assertThat(keys(group.store(3))).containsExactly("a");
-            RaftGroup.await("it votes", group.node(3)::votes);
+            RaftGroup.await("it votes", group.node(3)::canVote);
             group.stop(0);
             write(group.store(3), "b");
             group.stop(1);
@@ -278,7 +278,7 @@ class RaftFaultsTest {
 
     /// Who opened it has to try again, or the group is one member short until somebody restarts it.
     @Test
-    void aNewMemberThatCannotWriteSaysThatItIsBroken() throws Exception {
+    void a_new_member_that_cannot_write_reports_its_failure() throws Exception {
         try (RaftGroup group = new RaftGroup(3, folder())) {
             group.start(0);
             group.start(1);
@@ -292,7 +292,7 @@ class RaftFaultsTest {
                     RaftNode.open(
                             settings,
                             network,
-                            Founding.Quorum.MAJORITY,
+                            GroupFormation.Quorum.MAJORITY,
                             "",
                             RaftGroup.TIME,
                             broken::countDown)) {
@@ -302,7 +302,7 @@ class RaftFaultsTest {
     }
 
     @Test
-    void aFailureThatFollowsTheCloseIsNoError() throws Exception {
+    void a_failure_that_follows_the_close_is_no_error() throws Exception {
         List<String> errors = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger(RaftNode.class.getName());
         log.setFilter(record -> {
@@ -318,7 +318,7 @@ class RaftFaultsTest {
                     RaftNode.open(
                             settings,
                             network,
-                            Founding.Quorum.MAJORITY,
+                            GroupFormation.Quorum.MAJORITY,
                             "",
                             RaftGroup.TIME,
                             () -> {});
@@ -336,7 +336,7 @@ class RaftFaultsTest {
     }
 
     @Test
-    void aMemberThatIsDeadForGoodCanBeLetGoAndComesBackWhenItIsStarted() throws Exception {
+    void a_stopped_member_can_be_removed_and_rejoins_when_it_is_started() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder());
                 RaftStore tool = group.client("secret")) {
             write(group.store(0), "a");
@@ -380,7 +380,7 @@ class RaftFaultsTest {
     }
 
     @Test
-    void aClosedNodeLeavesNeitherThreadsNorPorts() throws Exception {
+    void a_closed_node_leaves_neither_threads_nor_ports() throws Exception {
         try (RaftGroup warm = RaftGroup.started(3, folder().resolve("warm"))) {
             write(warm.store(0), "a");
         }

@@ -101,7 +101,7 @@ final class RaftGroup implements AutoCloseable {
                         servers.list(in(20)) instanceof StoreServers.Listing.Seen(var found)
                                 && found.stream().filter(StoreServers.Server::heard).count()
                                         == size);
-        await("all votes", () -> group.running.values().stream().allMatch(r -> r.node().votes()));
+        await("all votes", () -> group.running.values().stream().allMatch(r -> r.node().canVote()));
         return group;
     }
 
@@ -135,10 +135,10 @@ final class RaftGroup implements AutoCloseable {
     }
 
     void start(int member, RaftSettings settings) {
-        start(member, settings, Founding.Quorum.MAJORITY);
+        start(member, settings, GroupFormation.Quorum.MAJORITY);
     }
 
-    void start(int member, RaftSettings settings, Founding.Quorum quorum) {
+    void start(int member, RaftSettings settings, GroupFormation.Quorum quorum) {
         var network = new PartitionedNetwork(settings.protection());
         RaftNode node =
                 RaftNode.open(
@@ -214,7 +214,7 @@ final class RaftGroup implements AutoCloseable {
                 "a snapshot",
                 () -> {
                     node(member).snapshot();
-                    return new Promises(directory(member).resolve("promised")).snapshot().index()
+                    return new AcknowledgedState(directory(member).resolve("promised")).snapshot().index()
                             >= index;
                 });
     }

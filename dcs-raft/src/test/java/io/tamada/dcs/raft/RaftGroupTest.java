@@ -26,7 +26,7 @@ class RaftGroupTest {
     @TempDir Path folder;
 
     @Test
-    void everyMemberSeesWhatAnyMemberWrote() throws Exception {
+    void every_member_sees_what_any_member_wrote() throws Exception {
         try (RaftGroup group = RaftGroup.patient(3, folder)) {
             for (int i = 0; i < 3; i++) {
                 assertThat(create(group.store(i), "k" + i, null)).isTrue();
@@ -39,7 +39,7 @@ class RaftGroupTest {
     }
 
     @Test
-    void aMinorityAndThenAllRestartWithTheirData() throws Exception {
+    void a_minority_and_then_all_restart_with_their_data() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder)) {
             write(group.store(0), "a");
             int leader = group.leader();
@@ -59,7 +59,7 @@ class RaftGroupTest {
 
     @Test
     @Tag("slow")
-    void aLostMajorityIsUnknown() throws Exception {
+    void without_a_majority_reads_and_writes_have_an_unknown_outcome() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder)) {
             write(group.store(0), "a");
             group.stop(0);
@@ -74,7 +74,7 @@ class RaftGroupTest {
 
     @Test
     @Tag("slow")
-    void aSessionEndsWithItsKeysUnlessItIsRenewed() throws Exception {
+    void a_session_ends_with_its_keys_unless_it_is_renewed() throws Exception {
         try (RaftGroup group = RaftGroup.patient(3, folder)) {
             int ttl = 4;
             Deadline expiry = in(ttl);

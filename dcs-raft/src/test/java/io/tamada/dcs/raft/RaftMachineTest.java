@@ -24,7 +24,7 @@ class RaftMachineTest {
 
     /// The thread that asks for it applies the log, and must not wait for the disk.
     @Test
-    void aSnapshotIsWrittenOnAThreadOfItsOwn() throws Exception {
+    void a_snapshot_is_written_on_a_thread_of_its_own() throws Exception {
         RaftMachine machine =
                 new RaftMachine(
                         RaftRequestHandlerTest.SELF,
@@ -46,7 +46,7 @@ class RaftMachineTest {
 
     /// A former leader has entries that were never committed. The snapshot ends at such an index.
     @Test
-    void theClockDoesNotCountFromAnEntryThatASnapshotHasReplaced() throws Exception {
+    void the_clock_does_not_count_from_an_entry_that_a_snapshot_has_replaced() throws Exception {
         ManualTime time = new ManualTime();
         RaftMachine machine =
                 new RaftMachine(
@@ -65,7 +65,7 @@ class RaftMachineTest {
         assertThat(storage.init(null)).isTrue();
         try (SnapshotWriter writer = storage.create()) {
             SnapshotFile.write(
-                    Path.of(writer.getPath()), CommandCodec.written(new KvMachine()::save));
+                    Path.of(writer.getPath()), CommandCodec.toBytes(new KvMachine()::save));
             writer.addFile(SnapshotFile.NAME);
             writer.saveMeta(
                     SnapshotMeta.newBuilder()

@@ -25,7 +25,7 @@ class RaftNetworkTest {
 
     @ParameterizedTest
     @CsvSource({"3, true", "3, false", "5, true", "5, false"})
-    void everyVoterIsServedWhicheverLinkIsCut(int size, boolean bothWays) throws Exception {
+    void every_voter_is_served_whichever_link_is_cut(int size, boolean bothWays) throws Exception {
         try (RaftGroup group = RaftGroup.started(size, folder)) {
             for (int from = 0; from < size; from++) {
                 for (int to = bothWays ? from + 1 : 0; to < size; to++) {
@@ -49,7 +49,7 @@ class RaftNetworkTest {
     }
 
     @Test
-    void aVoterThatHasLostTheLeadersHeartbeatsIsServedWithoutAnElection() throws Exception {
+    void a_voter_that_has_lost_the_leaders_heartbeats_is_served_without_an_election() throws Exception {
         try (RaftGroup group = RaftGroup.withElectionTimeout(6, folder)) {
             int leader = group.leader();
             int far = (leader + 1) % 3;
@@ -64,7 +64,7 @@ class RaftNetworkTest {
     }
 
     @Test
-    void aLostMajorityIsNamedWithItsVoters() throws Exception {
+    void a_lost_majority_is_reported_with_its_voters() throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder);
                 RaftStore tool = group.client("secret")) {
             group.stop(0);
@@ -90,7 +90,7 @@ class RaftNetworkTest {
     }
 
     @Test
-    void aGroupOnIpv6ElectsAndTransfersSnapshots() throws Exception {
+    void a_group_on_ipv6_elects_and_transfers_snapshots() throws Exception {
         List<Address> addresses =
                 RaftGroup.freeAddresses(3).stream()
                         .map(free -> new Address("::1", free.port()))
@@ -125,7 +125,7 @@ class RaftNetworkTest {
     }
 
     @Test
-    void aLeaderThatNobodyCanConnectToHandsOver() throws Exception {
+    void a_leader_that_nobody_can_connect_to_hands_over() throws Exception {
         try (RaftGroup group = RaftGroup.withElectionTimeout(6, folder)) {
             group.network(group.leader()).cut(_ -> true, false);
 
@@ -137,7 +137,7 @@ class RaftNetworkTest {
     }
 
     @Test
-    void itStaysIfTheOthersAreNoMajority() throws Exception {
+    void an_unreachable_leader_stays_if_the_others_are_no_majority() throws Exception {
         try (RaftGroup group = RaftGroup.withElectionTimeout(6, folder)) {
             int leader = group.leader();
             group.stop((leader + 1) % 3);
@@ -154,7 +154,7 @@ class RaftNetworkTest {
     }
 
     @Test
-    void aBrokenLinkBetweenFollowersIsReportedBeforeAnElectionNeedsIt() throws Exception {
+    void a_broken_link_between_followers_is_reported_before_an_election_needs_it() throws Exception {
         try (RaftGroup group = RaftGroup.withElectionTimeout(6, folder)) {
             int from = (group.leader() + 1) % 3;
             int to = (from + 1) % 3;

@@ -83,7 +83,7 @@ class RaftRequestHandlerTest {
         public void applied(int entries) {}
 
         @Override
-        public void granted(long ttlNanos) {}
+        public void sessionGranted(long ttlNanos) {}
 
         @Override
         public void broken(String problem) {}
@@ -92,19 +92,19 @@ class RaftRequestHandlerTest {
     /// Otherwise one that has lost its data would found a new group with it while the third is
     /// away, and what only that one knows would be lost.
     @Test
-    void whoHasASnapshotAndNoEntriesYetKnowsThatThereIsAGroup() throws Exception {
+    void a_node_with_only_a_snapshot_reports_that_it_has_a_log() throws Exception {
         RaftMachine machine = new RaftMachine(SELF, RaftGroup.TIME, new Deaf());
         SegmentLog log = new SegmentLog(folder.resolve("log"), 1 << 20, (_, _) -> {}, _ -> {});
         RaftRequestHandler handler = new RaftRequestHandler(machine, log, "");
-        assertThat(handler.answer(new RaftRequest.Census(), 1)).isEqualTo(new Reply.Census(false));
-        SnapshotFile.write(folder, CommandCodec.written(new KvMachine()::save));
+        assertThat(handler.answer(new RaftRequest.Census(), 1)).isEqualTo(new RaftReply.Census(false));
+        SnapshotFile.write(folder, CommandCodec.toBytes(new KvMachine()::save));
         assertThat(machine.onSnapshotLoad(new Received(folder))).isTrue();
-        assertThat(handler.answer(new RaftRequest.Census(), 1)).isEqualTo(new Reply.Census(true));
+        assertThat(handler.answer(new RaftRequest.Census(), 1)).isEqualTo(new RaftReply.Census(true));
     }
 
     /// The library holds its lock while it waits for the disk, and who asks has a deadline.
     @Test
-    void whoLeadsIsSaidWithoutTheLibrarysLock() throws Exception {
+    void the_leader_is_reported_without_taking_the_library_lock() throws Exception {
         RaftMachine machine = new RaftMachine(SELF, RaftGroup.TIME, new Deaf());
         RaftRequestHandler handler =
                 new RaftRequestHandler(
@@ -123,7 +123,7 @@ class RaftRequestHandlerTest {
                                 }));
         machine.onLeaderStart(1);
         assertThat(handler.answer(new RaftRequest.Range(""), 1))
-                .isEqualTo(new Reply.NotLeader(SELF));
+                .isEqualTo(new RaftReply.NotLeader(SELF));
         machine.onLeaderStop(null);
         assertThat(handler.leader()).isNull();
         LeaderChangeContext other =

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RaftServersTest {
 
     @Test
-    void aPartnerIsAbsentIfItsMemberHasNoKeyOrItDoesNotRespond(@TempDir Path folder)
+    void a_partner_is_absent_if_its_member_has_no_key_or_it_does_not_respond(@TempDir Path folder)
             throws Exception {
         try (RaftGroup group = RaftGroup.started(3, folder);
                 RaftStore neighbor =
@@ -39,7 +39,7 @@ class RaftServersTest {
     }
 
     @Test
-    void aNodeIsAwaitedOnlyIfItsMemberBringsData(@TempDir Path folder) throws Exception {
+    void a_node_is_awaited_only_if_its_member_has_the_cluster_data(@TempDir Path folder) throws Exception {
         RaftProvider provider = new RaftProvider();
         assertThat(isAwaited(provider::open, folder.resolve("serves"))).isFalse();
         assertThat(isAwaited(provider::openForRestore, folder.resolve("restores"))).isTrue();

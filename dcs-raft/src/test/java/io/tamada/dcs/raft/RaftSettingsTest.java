@@ -41,7 +41,7 @@ class RaftSettingsTest {
     }
 
     @Test
-    void aPasswordOrTlsAuthenticatesPeers() {
+    void a_password_or_tls_authenticates_peers() {
         assertThat(settings().authenticatesPeers()).isFalse();
         assertThat(settings("password", "secret").authenticatesPeers()).isTrue();
         assertThat(settings("cafile", "ca.crt", "certfile", "node.crt").authenticatesPeers())
@@ -49,7 +49,7 @@ class RaftSettingsTest {
     }
 
     @Test
-    void optionalTlsDoesNotProtectAPort() {
+    void optional_tls_does_not_protect_a_port() {
         RaftSettings optional =
                 settings("cafile", "ca.crt", "certfile", "node.crt", "tls_optional", true);
 
@@ -57,13 +57,13 @@ class RaftSettingsTest {
     }
 
     @Test
-    void aVoterRefusesAnUnprotectedPort() throws IOException {
+    void a_voter_refuses_an_unprotected_port() throws IOException {
         assertThat(voterSays(written("raft: {self_addr: '127.0.0.1:1', bind_addr: '0.0.0.0:1'}")))
                 .contains("raft.password: is not set");
     }
 
     @Test
-    void partnersAreAListOrOneLineAndNeverOurselves() {
+    void partners_are_a_list_or_a_string_and_exclude_this_node() {
         List<Address> expected = List.of(new Address("10.0.0.2", 2222), new Address("host", 1));
         assertThat(
                         settings(
@@ -79,7 +79,7 @@ class RaftSettingsTest {
     }
 
     @Test
-    void timingKeysAreCheckedOnceOneIsGiven() {
+    void timing_keys_are_checked_once_one_is_given() {
         assertThat(settings().timing().election().toMillis()).isEqualTo(900);
         refused("min_timeout", "min_timeout", 0.3);
         refused("max_timeout", "max_timeout", 0.4);
@@ -92,7 +92,7 @@ class RaftSettingsTest {
     }
 
     @Test
-    void everyElectionTimeoutHasThreeHeartbeatsUnlessMoreAreConfigured() {
+    void every_election_timeout_has_three_heartbeats_unless_more_are_configured() {
         for (int tenths = 5; tenths <= 35; tenths++) {
             assertThat(settings("max_timeout", tenths / 10.0).timing().heartbeatsPerElection())
                     .as("max_timeout of %d tenths", tenths)
@@ -103,7 +103,7 @@ class RaftSettingsTest {
     }
 
     @Test
-    void whatIsWrongIsNamed() {
+    void invalid_settings_are_reported() {
         refused("bind_addr", "bind_addr", "nowhere");
         refused("partner_addrs", "partner_addrs", List.of("a"));
         refused("certfile", "cafile", "/tmp/ca.pem");
@@ -113,7 +113,7 @@ class RaftSettingsTest {
     }
 
     @Test
-    void foldersThatCannotBeUsedAreOneSentence() throws IOException {
+    void an_unusable_directory_is_reported_in_one_sentence() throws IOException {
         Path base = Objects.requireNonNull(folder);
         Address self = new Address("127.0.0.1", 7);
         Path file = Files.writeString(base.resolve("file"), "");
@@ -132,7 +132,7 @@ class RaftSettingsTest {
     }
 
     @Test
-    void theVoterSaysInOneLineWhatIsWrong() throws IOException {
+    void the_voter_says_in_one_line_what_is_wrong() throws IOException {
         Path base = Objects.requireNonNull(folder);
         assertThat(voterSays()).contains("usage");
         assertThat(voterSays(base.resolve("missing.yml").toString()))
@@ -154,14 +154,14 @@ class RaftSettingsTest {
     private static String voterSays(String... arguments) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         assertThat(
-                        VoterMain.started(
+                        VoterMain.startNode(
                                 arguments, new PrintStream(bytes, true, StandardCharsets.UTF_8)))
                 .isNull();
         return bytes.toString(StandardCharsets.UTF_8);
     }
 
     @Test
-    void theProviderIsNamedAsAService() throws IOException {
+    void the_provider_is_registered_as_a_service() throws IOException {
         try (InputStream file =
                 Objects.requireNonNull(
                         RaftProvider.class.getResourceAsStream(

@@ -97,7 +97,7 @@ class RaftTlsTest {
         return RaftProvider.node(
                 settings,
                 RaftProvider.network(settings),
-                Founding.Quorum.MAJORITY,
+                GroupFormation.Quorum.MAJORITY,
                 "",
                 RaftGroup.PATHS,
                 RaftGroup.TIME);
@@ -124,7 +124,7 @@ class RaftTlsTest {
                                 file("ca"),
                                 file("node")));
         return Objects.requireNonNull(
-                VoterMain.started(new String[] {config.toString()}, System.err));
+                VoterMain.startNode(new String[] {config.toString()}, System.err));
     }
 
     private static void isKeptOut(RaftStore stranger) throws InterruptedException {
@@ -136,7 +136,7 @@ class RaftTlsTest {
     }
 
     @Test
-    void whoHasNoCertificateOfTheAuthorityGetsAndChangesNothing() throws Exception {
+    void a_client_without_a_certificate_from_the_ca_can_neither_read_nor_write() throws Exception {
         Certificates others = Certificates.authority(folder().resolve("others"));
         Path known = signed(ours(), "client");
         try (RaftStore first = member(0);
@@ -165,7 +165,7 @@ class RaftTlsTest {
     }
 
     @Test
-    void renewedFilesCountForNewConnections() throws Exception {
+    void renewed_files_take_effect_for_new_connections() throws Exception {
         Certificates next = Certificates.authority(folder().resolve("next"));
         Path known = signed(ours(), "client");
         Path renewed = signed(next, "client");

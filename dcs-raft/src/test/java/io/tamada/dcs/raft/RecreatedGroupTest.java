@@ -74,7 +74,7 @@ class RecreatedGroupTest {
     }
 
     @Test
-    void aLeaseOutlastsARestartOfItsGroup() throws Exception {
+    void a_lease_outlasts_a_restart_of_its_group() throws Exception {
         group.stop(0);
         group.start(0);
 
@@ -83,14 +83,14 @@ class RecreatedGroupTest {
     }
 
     @Test
-    void theFormerLeaderDoesNotRenewTheLeaseOfTheNewOne() throws Exception {
+    void the_former_leader_does_not_renew_the_lease_of_the_new_one() throws Exception {
         recreate();
 
         assertThat(renew(a, ofA)).isInstanceOf(LeaseResult.Refused.class);
     }
 
     @Test
-    void theFormerLeaderDoesNotReleaseTheLeaseOfTheNewOne() throws Exception {
+    void the_former_leader_does_not_release_the_lease_of_the_new_one() throws Exception {
         LeaseGrant ofB = recreate();
 
         assertThat(a.releaseLeader(ofA, in(60)).isApplied()).isFalse();
@@ -99,7 +99,7 @@ class RecreatedGroupTest {
 
     /// The leader key would otherwise never expire.
     @Test
-    void aStandbyDoesNotKeepTheSessionOfTheNewLeaderAlive() throws Exception {
+    void a_standby_does_not_keep_the_session_of_the_new_leader_alive() throws Exception {
         assertThat(a.releaseLeader(ofA, in(60))).isInstanceOf(WriteResult.Applied.class);
         recreate();
 

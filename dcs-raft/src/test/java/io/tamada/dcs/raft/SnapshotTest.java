@@ -28,7 +28,7 @@ class SnapshotTest {
     @TempDir @Nullable Path folder;
 
     @Test
-    void theLogIsCutAndWhoWasAwayCatchesUp() throws Exception {
+    void the_log_is_truncated_and_a_returning_node_catches_up() throws Exception {
         Path base = Objects.requireNonNull(folder);
         try (RaftGroup group = RaftGroup.started(3, base)) {
             RaftGroupTest.write(group.store(0), "first");
@@ -55,7 +55,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aFewLargeWritesDoNotLetTheLogGrow() throws Exception {
+    void a_few_large_writes_do_not_let_the_log_grow() throws Exception {
         try (RaftGroup group = RaftGroup.started(1, Objects.requireNonNull(folder))) {
             for (int i = 0; i < 60; i++) {
                 RaftGroupTest.write(group.store(0), "config", LargeLogs.VALUE);

@@ -78,7 +78,7 @@ class VoterProcessTest {
     }
 
     @Test
-    void noAcknowledgedWriteIsLostWhenVotersAreKilled() throws Exception {
+    void no_acknowledged_write_is_lost_when_voters_are_killed() throws Exception {
         addresses = RaftGroup.freeAddresses(3);
         for (int i = 0; i < 3; i++) {
             processes.add(null);
@@ -114,7 +114,7 @@ class VoterProcessTest {
     }
 
     @Test
-    void aVoterReturnsToALogThatIsLargerThanTheHeap() throws Exception {
+    void a_voter_returns_to_a_log_that_is_larger_than_the_heap() throws Exception {
         addresses = RaftGroup.freeAddresses(3);
         RaftGroup group = RaftGroup.quick(addresses, base());
         int away = (group.leader() + 1) % 3;

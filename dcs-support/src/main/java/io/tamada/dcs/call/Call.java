@@ -1,7 +1,7 @@
 package io.tamada.dcs.call;
 
-import io.tamada.dcs.call.Outcome.Kind;
-import io.tamada.dcs.call.ServerCalls.Repeat;
+import io.tamada.dcs.call.AttemptOutcome.Kind;
+import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.dcs.call.ServerCalls.Result;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Call<S, R> {
 
     /// Attempts wait on real sockets, so they use the system clock even if the deadline uses another.
-    private static final TimeSource TIME = new SystemTime.Brief();
+    private static final TimeSource TIME = new SystemTime.WithoutSuspendTime();
 
     private static final String NOT_SENT = "deadline expired before the request was sent";
 
@@ -37,13 +37,13 @@ final class Call<S, R> {
     private static final long HEAD_START_MIN = Duration.ofMillis(300).toNanos();
 
     /// How often a waiting call checks for new server addresses, and whether its client was closed.
-    private static final long LOOK_EVERY = Duration.ofMillis(250).toNanos();
+    private static final long POLL_INTERVAL = Duration.ofMillis(250).toNanos();
 
     private final ServerCalls.Servers<S> servers;
     private final ServerOrder<S> order;
     private final Executor threads;
     private final long pauseMax;
-    private final Repeat repeat;
+    private final RetryPolicy repeat;
     private final Deadline by;
     private final ServerCalls.Request<S, R> request;
     private final long startedAt = TIME.nanos();
@@ -51,7 +51,7 @@ final class Call<S, R> {
 
     private final List<Attempt> running = new ArrayList<>();
     private final BlockingQueue<Attempt> finished = new LinkedBlockingQueue<>();
-    private final Map<S, History> histories = new HashMap<>();
+    private final Map<S, ServerBackoff> histories = new HashMap<>();
 
     /// When the next attempt may start. Until then, the latest attempt runs alone.
     private long nextAt = startedAt;
@@ -64,12 +64,12 @@ final class Call<S, R> {
     private boolean over;
 
     /// The number of this call's attempts on one server, and the backoff before the next.
-    private static final class History {
+    private static final class ServerBackoff {
         int attempts;
         long pause = PAUSE_MIN;
         long notBefore;
 
-        History(long notBefore) {
+        ServerBackoff(long notBefore) {
             this.notBefore = notBefore;
         }
     }
@@ -79,7 +79,7 @@ final class Call<S, R> {
             ServerOrder<S> order,
             Executor threads,
             Duration pauseMax,
-            Repeat repeat,
+            RetryPolicy repeat,
             Deadline by,
             ServerCalls.Request<S, R> request) {
         this.servers = servers;
@@ -102,9 +102,9 @@ final class Call<S, R> {
                     break;
                 }
                 long now = TIME.nanos();
-                long wait = maySend() ? Math.min(nextAt - now, LOOK_EVERY) : LOOK_EVERY;
+                long wait = maySend() ? Math.min(nextAt - now, POLL_INTERVAL) : POLL_INTERVAL;
                 Attempt attempt = finished.poll(Math.min(wait, end - now), TimeUnit.NANOSECONDS);
-                Result<R> result = attempt == null ? null : judge(attempt);
+                Result<R> result = attempt == null ? null : evaluate(attempt);
                 if (result != null) {
                     return result;
                 }
@@ -130,7 +130,7 @@ final class Call<S, R> {
         List<S> all = servers.inOrder(running.isEmpty() ? by : by.within(Duration.ZERO));
         long untried = all.stream().filter(server -> history(server).attempts == 0).count();
         if (all.isEmpty()) {
-            problem = servers.whyNone();
+            problem = servers.noServerMessage();
         }
         if (untried == 0) {
             servers.exhausted();
@@ -143,7 +143,7 @@ final class Call<S, R> {
                         .orElse(null);
         if (next == null) {
             long wait = all.stream().mapToLong(server -> readyAt(server) - now).min().orElse(0);
-            nextAt = now + (all.isEmpty() ? LOOK_EVERY : Math.min(wait, LOOK_EVERY));
+            nextAt = now + (all.isEmpty() ? POLL_INTERVAL : Math.min(wait, POLL_INTERVAL));
             return !running.isEmpty() || wait < end - now;
         }
         if (hasTime()) {
@@ -172,7 +172,7 @@ final class Call<S, R> {
 
     private void start(S server) {
         for (Attempt earlier : waitingFor(server)) {
-            if (order.distrust(server, earlier.startedAt, TIME.nanos())) {
+            if (order.markConnectionDead(server, earlier.startedAt, TIME.nanos())) {
                 servers.reconnect(server);
             }
         }
@@ -188,15 +188,15 @@ final class Call<S, R> {
     /// Evaluates a finished attempt.
     ///
     /// @return the result of the call; null if the call continues
-    private @Nullable Result<R> judge(Attempt attempt) throws InterruptedException {
+    private @Nullable Result<R> evaluate(Attempt attempt) throws InterruptedException {
         running.remove(attempt);
-        Outcome<R> outcome = attempt.outcome();
+        AttemptOutcome<R> outcome = attempt.outcome();
         if (attempt.denied) {
             return null;
         }
         if (outcome.kind() == Kind.ANSWERED) {
             if (attempt.sent) {
-                order.answered(attempt.server, attempt.startedAt, TIME.nanos());
+                order.recordResponse(attempt.server, attempt.startedAt, TIME.nanos());
             }
             return result(outcome.response(), "");
         }
@@ -209,13 +209,13 @@ final class Call<S, R> {
         }
         // An earlier error is more informative than a timeout.
         if (outcome.kind() != Kind.TIMED_OUT || problem.isEmpty()) {
-            problem = TlsFailures.prevailing(problem, outcome.problem());
+            problem = TlsFailures.moreInformative(problem, outcome.problem());
         }
         error = outcome.response();
-        return mayBeApplied && repeat == Repeat.NEVER ? result(error, problem) : null;
+        return mayBeApplied && repeat == RetryPolicy.NEVER ? result(error, problem) : null;
     }
 
-    private void pause(History history, Outcome<R> outcome) {
+    private void pause(ServerBackoff history, AttemptOutcome<R> outcome) {
         long now = TIME.nanos();
         if (outcome.kind() == Kind.UNSUITABLE || outcome.kind() == Kind.TIMED_OUT) {
             history.notBefore = end;
@@ -237,7 +237,7 @@ final class Call<S, R> {
         }
         // An error response would hide that a later request may have been applied.
         return result(
-                repeat == Repeat.HARMLESS ? error : null,
+                repeat == RetryPolicy.HARMLESS ? error : null,
                 problem.isEmpty() ? running.getFirst().server + ": request timed out" : problem);
     }
 
@@ -245,8 +245,8 @@ final class Call<S, R> {
         return running.stream().filter(attempt -> attempt.server.equals(server)).toList();
     }
 
-    private History history(S server) {
-        return histories.computeIfAbsent(server, _ -> new History(startedAt));
+    private ServerBackoff history(S server) {
+        return histories.computeIfAbsent(server, _ -> new ServerBackoff(startedAt));
     }
 
     private synchronized Result<R> result(@Nullable R response, String why) {
@@ -259,7 +259,7 @@ final class Call<S, R> {
     }
 
     private synchronized boolean maySend() {
-        return !over && (repeat == Repeat.HARMLESS || copies == 0);
+        return !over && (repeat == RetryPolicy.HARMLESS || copies == 0);
     }
 
     private synchronized void notApplied() {
@@ -269,7 +269,7 @@ final class Call<S, R> {
     private final class Attempt implements ServerCalls.Permit {
         final S server;
         final long startedAt = TIME.nanos();
-        final FutureTask<Outcome<R>> task = new FutureTask<>(this::send);
+        final FutureTask<AttemptOutcome<R>> task = new FutureTask<>(this::send);
         volatile boolean sent;
         volatile boolean denied;
         private final AtomicBoolean recorded = new AtomicBoolean();
@@ -290,12 +290,12 @@ final class Call<S, R> {
             }
         }
 
-        private Outcome<R> send() throws InterruptedException {
-            Outcome<R> outcome = request.send(server, this);
+        private AttemptOutcome<R> send() throws InterruptedException {
+            AttemptOutcome<R> outcome = request.send(server, this);
             if (outcome.kind() == Kind.TIMED_OUT) {
                 timedOut();
             } else if (!recorded.getAndSet(true) && !denied && outcome.kind() != Kind.ANSWERED) {
-                order.leave(server);
+                order.markFailed(server);
             }
             return outcome;
         }
@@ -303,12 +303,12 @@ final class Call<S, R> {
         synchronized void timedOut() {
             if (!recorded.getAndSet(true)
                     && !denied
-                    && order.timedOut(server, startedAt, TIME.nanos())) {
+                    && order.recordTimeout(server, startedAt, TIME.nanos())) {
                 servers.reconnect(server);
             }
         }
 
-        Outcome<R> outcome() throws InterruptedException {
+        AttemptOutcome<R> outcome() throws InterruptedException {
             try {
                 return task.get();
             } catch (ExecutionException e) {

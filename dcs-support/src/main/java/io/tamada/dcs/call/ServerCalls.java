@@ -32,20 +32,20 @@ public final class ServerCalls<S> implements AutoCloseable {
         default void exhausted() {}
 
         /// Returns the problem to report while there are no servers.
-        default String whyNone() {
+        default String noServerMessage() {
             return "no DCS server is known";
         }
     }
 
     /// Whether a call that may have been applied can be sent again.
-    public enum Repeat {
+    public enum RetryPolicy {
         HARMLESS,
         NEVER
     }
 
     /// Makes one attempt, on a thread of its own, and returns by the call's deadline.
     public interface Request<S, R> {
-        Outcome<R> send(S server, Permit permit) throws InterruptedException;
+        AttemptOutcome<R> send(S server, Permit permit) throws InterruptedException;
     }
 
     /// Grants an attempt the permission to send its request. Any number of attempts may connect without it.
@@ -71,7 +71,7 @@ public final class ServerCalls<S> implements AutoCloseable {
     }
 
     /// Returns with the first answer, when no further attempt is allowed, or at the deadline.
-    public <R> Result<R> call(Repeat repeat, Deadline by, Request<S, R> request)
+    public <R> Result<R> call(RetryPolicy repeat, Deadline by, Request<S, R> request)
             throws InterruptedException {
         return new Call<>(servers, order, threads, pauseMax, repeat, by, request).run(() -> closed);
     }

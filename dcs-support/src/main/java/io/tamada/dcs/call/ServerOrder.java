@@ -19,7 +19,7 @@ public final class ServerOrder<S> {
     /// A shorter wait is no evidence that a connection is dead.
     static final long DEAD_AFTER = Duration.ofSeconds(1).toNanos();
 
-    private static final class State {
+    private static final class ServerState {
         /// Zero if the server has not failed since its last response; otherwise higher for a later failure.
         long failure;
 
@@ -30,7 +30,7 @@ public final class ServerOrder<S> {
         @Nullable Long renewedAt;
     }
 
-    private final Map<S, State> states = new HashMap<>();
+    private final Map<S, ServerState> states = new HashMap<>();
     private @Nullable S preferred;
     private long failures;
 
@@ -56,15 +56,15 @@ public final class ServerOrder<S> {
     }
 
     /// Tries this server last from now on.
-    public synchronized void leave(S server) {
+    public synchronized void markFailed(S server) {
         state(server).failure = ++failures;
         if (isPreferred(server)) {
             preferred = null;
         }
     }
 
-    synchronized void answered(S server, long startedAt, long now) {
-        State state = state(server);
+    synchronized void recordResponse(S server, long startedAt, long now) {
+        ServerState state = state(server);
         state.failure = 0;
         state.grace = GRACE_MIN + 2 * (now - startedAt);
         state.renewedAt = now;
@@ -79,8 +79,8 @@ public final class ServerOrder<S> {
     /// Records a request that got no response by its deadline.
     ///
     /// @return whether the caller must replace the server's connection
-    synchronized boolean timedOut(S server, long startedAt, long now) {
-        State state = state(server);
+    synchronized boolean recordTimeout(S server, long startedAt, long now) {
+        ServerState state = state(server);
         if (isRenewedSince(state, startedAt)) {
             return false;
         }
@@ -89,15 +89,15 @@ public final class ServerOrder<S> {
             return false;
         }
         state.grace = GRACE_MIN;
-        leave(server);
-        return now - startedAt >= DEAD_AFTER && distrust(server, startedAt, now);
+        markFailed(server);
+        return now - startedAt >= DEAD_AFTER && markConnectionDead(server, startedAt, now);
     }
 
     /// Marks the connection that a request has used as dead, unless the server has responded or the connection was replaced since the request started.
     ///
     /// @return whether the caller must replace the connection
-    synchronized boolean distrust(S server, long startedAt, long now) {
-        State state = state(server);
+    synchronized boolean markConnectionDead(S server, long startedAt, long now) {
+        ServerState state = state(server);
         if (isRenewedSince(state, startedAt)) {
             return false;
         }
@@ -105,11 +105,11 @@ public final class ServerOrder<S> {
         return true;
     }
 
-    private static boolean isRenewedSince(State state, long instant) {
+    private static boolean isRenewedSince(ServerState state, long instant) {
         return state.renewedAt != null && state.renewedAt - instant > 0;
     }
 
-    private State state(S server) {
-        return states.computeIfAbsent(server, _ -> new State());
+    private ServerState state(S server) {
+        return states.computeIfAbsent(server, _ -> new ServerState());
     }
 }

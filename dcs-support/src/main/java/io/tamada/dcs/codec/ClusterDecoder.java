@@ -36,11 +36,11 @@ public final class ClusterDecoder {
 
     /// A decoded entry.
     ///
-    /// @param meaning adds the entry to a view
+    /// @param addToView adds the entry to a view
     /// @param problems the errors found in the entry
     private record Decoded(
             KeyValueStore.Entry entry,
-            Consumer<ClusterView.Builder> meaning,
+            Consumer<ClusterView.Builder> addToView,
             List<String> problems) {}
 
     /// The entries of the last read, by relative key. The map is replaced as a whole.
@@ -62,12 +62,12 @@ public final class ClusterDecoder {
                     known != null && known.entry().equals(entry) ? known : decoded(entry));
         }
         last = now;
-        boolean legacyCounts = !now.containsKey(KeyPaths.key(DcsKey.STATUS));
+        boolean usesLegacyOptime = !now.containsKey(KeyPaths.key(DcsKey.STATUS));
         List<String> problems = new ArrayList<>();
         ClusterView.Builder view = ClusterView.builder();
         now.forEach((key, decoded) -> {
-            if (legacyCounts || !key.equals(KeyPaths.LEGACY_OPTIME)) {
-                decoded.meaning().accept(view);
+            if (usesLegacyOptime || !key.equals(KeyPaths.LEGACY_OPTIME)) {
+                decoded.addToView().accept(view);
                 problems.addAll(decoded.problems());
             }
         });
@@ -113,7 +113,7 @@ public final class ClusterDecoder {
             case CONFIG -> {
                 Versioned<ConfigDocument> config =
                         Input.isGarbled(text) ? null : versioned(document(entry, problems), entry);
-                ConfigDocument unread = config == null ? UnreadCodec.decode(text) : null;
+                ConfigDocument unread = config == null ? UnreadConfigCodec.decode(text) : null;
                 yield view -> view.config(config).unreadConfig(unread);
             }
             case UPGRADE -> {

@@ -77,7 +77,7 @@ final class FailoverCodec {
     private static @Nullable FailoverRequest decode(Fields in) {
         MemberName leader = ClusterCodec.name(in.text("leader"));
         MemberName candidate = ClusterCodec.name(in.text("member"));
-        String site = in.word("site");
+        String site = in.strippedText("site");
         if (candidate == null && leader != null && site != null) {
             candidate = Sites.anyIn(site);
         }

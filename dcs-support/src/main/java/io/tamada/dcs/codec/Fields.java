@@ -54,7 +54,7 @@ final class Fields {
     }
 
     /// Returns a stripped string field, or null if it is blank.
-    @Nullable String word(String name) {
+    @Nullable String strippedText(String name) {
         String text = text(name);
         return text == null || text.isBlank() ? null : text.strip();
     }
@@ -62,7 +62,7 @@ final class Fields {
     /// Returns an integer field, which may be given as a string.
     @Nullable Long number(String name) {
         Object value = fields.get(name);
-        Long number = whole(value);
+        Long number = wholeNumber(value);
         if (number == null && value != null && !"".equals(value)) {
             problem(name + " is not a whole number");
         }
@@ -142,7 +142,7 @@ final class Fields {
         return rest;
     }
 
-    static @Nullable Long whole(@Nullable Object value) {
+    static @Nullable Long wholeNumber(@Nullable Object value) {
         return switch (value) {
             case Long number -> number;
             case Integer number -> number.longValue();

@@ -54,8 +54,8 @@ final class HistoryCodec {
 
     private static Switch line(@Nullable Object line, int index) {
         if (line instanceof List<?> items && items.size() >= 3) {
-            Long timeline = Fields.whole(items.get(0));
-            Long at = Fields.whole(items.get(1));
+            Long timeline = Fields.wholeNumber(items.get(0));
+            Long at = Fields.wholeNumber(items.get(1));
             if (timeline != null
                     && timeline > 0
                     && timeline < Integer.MAX_VALUE

@@ -135,8 +135,8 @@ final class MemberCodec {
     }
 
     private static MemberStatus decode(MemberName name, Fields in) {
-        String state = in.word("state");
-        String role = in.word("role");
+        String state = in.strippedText("state");
+        String role = in.strippedText("role");
         PendingRestart pending = pendingRestart(in);
         Map<String, @Nullable Object> extra = in.except(KNOWN);
         if (in.flag("pending_restart") && !pending.isPending()) {
@@ -144,11 +144,11 @@ final class MemberCodec {
         }
         return MemberStatus.builder(name)
                 .connUrl(connUrl(in))
-                .apiUrl(in.word("api_url"))
+                .apiUrl(in.strippedText("api_url"))
                 .state(state == null ? UNKNOWN_STATE : state)
                 .role(role == null ? UNKNOWN_ROLE : role)
-                .version(in.word("version"))
-                .proxyUrl(in.word("proxy_url"))
+                .version(in.strippedText("version"))
+                .proxyUrl(in.strippedText("proxy_url"))
                 .checkpointAfterPromote(
                         in.raw("checkpoint_after_promote") instanceof Boolean done ? done : null)
                 .tags(tags(in))
@@ -156,7 +156,7 @@ final class MemberCodec {
                 .position(in.position("xlog_location"))
                 .replayed(in.position("replay_lsn"))
                 .received(in.position("receive_lsn"))
-                .replicationState(in.word("replication_state"))
+                .replicationState(in.strippedText("replication_state"))
                 .timeline(in.timeline("timeline"))
                 .scheduledRestart(RestartCodec.decode(in))
                 .paused(in.flag("pause"))
@@ -199,7 +199,7 @@ final class MemberCodec {
     }
 
     private static @Nullable String connUrl(Fields in) {
-        String url = in.word("conn_url");
+        String url = in.strippedText("conn_url");
         if (url != null || in.raw("conn_kwargs") == null) {
             return url;
         }

@@ -24,7 +24,7 @@ final class StatusCodec {
     private StatusCodec() {}
 
     static ClusterStatus decode(String key, String text, List<String> problems) {
-        Long bare = Fields.whole(text);
+        Long bare = Fields.wholeNumber(text);
         if (bare != null && bare >= 0) {
             return ClusterStatus.UNKNOWN.withOptime(Lsn.of(bare));
         }
@@ -47,7 +47,7 @@ final class StatusCodec {
                                 retained == null ? Set.of() : names(in, retained),
                                 Lineage.parse(in.text("lineage")),
                                 reservation(in)),
-                        in.word("current_site"))
+                        in.strippedText("current_site"))
                 .withAcknowledged(in.position("acknowledged_lsn"))
                 .withLosslessEnds(losslessEnds(in))
                 .withAuthor(ClusterCodec.name(in.text("written_by")));
@@ -58,8 +58,8 @@ final class StatusCodec {
         Map<?, ?> stored = in.object("lossless_ends");
         if (stored != null) {
             stored.forEach((name, value) -> {
-                Long timeline = Fields.whole(name);
-                Long end = Fields.whole(value);
+                Long timeline = Fields.wholeNumber(name);
+                Long end = Fields.wholeNumber(value);
                 if (timeline != null
                         && timeline > 0
                         && timeline <= Integer.MAX_VALUE
@@ -85,7 +85,7 @@ final class StatusCodec {
     private static Map<String, Lsn> positions(Fields in, Map<?, ?> slots) {
         Map<String, Lsn> positions = new TreeMap<>();
         slots.forEach((slot, value) -> {
-            Long position = Fields.whole(value);
+            Long position = Fields.wholeNumber(value);
             if (position != null && position >= 0) {
                 positions.put(String.valueOf(slot), Lsn.of(position));
             } else {

@@ -58,7 +58,7 @@ public final class HostAddresses {
     }
 
     /// Whether a client that resolves the name itself can be expected to get this address first.
-    public synchronized boolean leadsTo(String host, InetAddress address) {
+    public synchronized boolean resolvesFirstTo(String host, InetAddress address) {
         Name name = name(host);
         return !name.failed
                 && !(name.lookingUp && name.due.hasPassed())
@@ -91,11 +91,11 @@ public final class HostAddresses {
         } catch (UnknownHostException _) {
             // Keep the known addresses, because Java does not distinguish a deleted name from a failed name server.
         } finally {
-            ended(name, found);
+            recordLookup(name, found);
         }
     }
 
-    private synchronized void ended(Name name, List<InetAddress> found) {
+    private synchronized void recordLookup(Name name, List<InetAddress> found) {
         name.lookingUp = false;
         name.failed = found.isEmpty();
         name.addresses = name.failed ? name.addresses : found;

@@ -20,7 +20,7 @@ public record StoreSection(String name, ConfigDocument settings) {
     private static final int PORT_MAX = 65_535;
 
     /// Creates the exception for an invalid setting.
-    public IllegalArgumentException wrong(String key, String problem) {
+    public IllegalArgumentException invalidSetting(String key, String problem) {
         return new IllegalArgumentException(name + "." + key + ": " + problem);
     }
 
@@ -31,12 +31,12 @@ public record StoreSection(String name, ConfigDocument settings) {
 
     /// Returns the value without surrounding whitespace, or null if it is missing or blank.
     public @Nullable String text(String key) {
-        String text = exactly(key);
+        String text = verbatimText(key);
         return text == null ? null : text.strip();
     }
 
     /// Returns the value exactly as written, for passwords; null if it is missing or blank.
-    public @Nullable String exactly(String key) {
+    public @Nullable String verbatimText(String key) {
         Object value = at(key);
         return value == null || value.toString().isBlank() ? null : value.toString();
     }
@@ -66,7 +66,7 @@ public record StoreSection(String name, ConfigDocument settings) {
                 ? defaultValue
                 : Values.bool(value)
                         .orElseThrow(() ->
-                                wrong(
+                                invalidSetting(
                                         key,
                                         "'"
                                                 + value
@@ -94,7 +94,7 @@ public record StoreSection(String name, ConfigDocument settings) {
         Object value = at(key);
         long port = value == null ? defaultValue : Values.integer(value).orElse(0);
         if (port < 1 || port > PORT_MAX) {
-            throw wrong(key, "'" + value + "' is not a valid port (1 to 65535)");
+            throw invalidSetting(key, "'" + value + "' is not a valid port (1 to 65535)");
         }
         return (int) port;
     }
@@ -112,9 +112,9 @@ public record StoreSection(String name, ConfigDocument settings) {
             if (Files.isReadable(file)) {
                 return file;
             }
-            throw wrong(key, file + " does not exist or is not readable");
+            throw invalidSetting(key, file + " does not exist or is not readable");
         } catch (InvalidPathException _) {
-            throw wrong(key, "'" + text + "' is not a valid path");
+            throw invalidSetting(key, "'" + text + "' is not a valid path");
         }
     }
 
@@ -127,7 +127,7 @@ public record StoreSection(String name, ConfigDocument settings) {
         Path certificate = file("cert");
         Path key = file("key");
         if (certificate == null && key != null) {
-            throw wrong("cert", "is required when key is set");
+            throw invalidSetting("cert", "is required when key is set");
         }
         return new PemTls(
                 name,

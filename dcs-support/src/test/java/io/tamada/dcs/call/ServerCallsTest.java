@@ -2,8 +2,8 @@ package io.tamada.dcs.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.dcs.call.Outcome.Kind;
-import io.tamada.dcs.call.ServerCalls.Repeat;
+import io.tamada.dcs.call.AttemptOutcome.Kind;
+import io.tamada.dcs.call.ServerCalls.RetryPolicy;
 import io.tamada.dcs.call.ServerCalls.Result;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
@@ -47,62 +47,62 @@ class ServerCallsTest {
     }
 
     private interface Server {
-        Outcome<String> respond(String name) throws InterruptedException;
+        AttemptOutcome<String> respond(String name) throws InterruptedException;
     }
 
     private static Deadline within(int seconds) {
         return Deadline.after(new SystemTime(), Duration.ofSeconds(seconds));
     }
 
-    private Result<String> call(Repeat repeat, int seconds, Server servers)
+    private Result<String> call(RetryPolicy repeat, int seconds, Server servers)
             throws InterruptedException {
         return calls.call(
                 repeat,
                 within(seconds),
                 (server, permit) -> {
                     if (!permit.take()) {
-                        return Outcome.noResponse(Kind.REJECTED, "not sent");
+                        return AttemptOutcome.noResponse(Kind.REJECTED, "not sent");
                     }
                     sent.add(server);
                     return servers.respond(server);
                 });
     }
 
-    private Outcome<String> never() throws InterruptedException {
+    private AttemptOutcome<String> never() throws InterruptedException {
         testEnded.await();
-        return Outcome.noResponse(Kind.TIMED_OUT, "timed out");
+        return AttemptOutcome.noResponse(Kind.TIMED_OUT, "timed out");
     }
 
     @Test
-    void aServerThatDoesNotRespondIsOvertakenAndLeft() throws Exception {
+    void another_server_is_used_and_preferred_when_one_does_not_respond() throws Exception {
         Result<String> result =
                 call(
-                        Repeat.HARMLESS,
+                        RetryPolicy.HARMLESS,
                         60,
-                        name -> name.equals("a") ? never() : Outcome.answered(name));
+                        name -> name.equals("a") ? never() : AttemptOutcome.answered(name));
 
         assertThat(result.response()).isEqualTo("b");
         assertThat(order.sort(all)).startsWith("b");
     }
 
     @Test
-    void aNewAddressIsTriedWhileTheOldOneIsWaitedFor() throws Exception {
+    void a_new_address_is_tried_while_the_old_one_is_waited_for() throws Exception {
         all = List.of("old");
         Result<String> result =
                 call(
-                        Repeat.HARMLESS,
+                        RetryPolicy.HARMLESS,
                         60,
                         name -> {
                             all = List.of("new");
-                            return name.equals("old") ? never() : Outcome.answered(name);
+                            return name.equals("old") ? never() : AttemptOutcome.answered(name);
                         });
 
         assertThat(result.response()).isEqualTo("new");
     }
 
     @Test
-    void aWriteWithoutAResponseIsNotSentAgain() throws Exception {
-        Result<String> result = call(Repeat.NEVER, 2, _ -> never());
+    void a_write_without_a_response_is_not_sent_again() throws Exception {
+        Result<String> result = call(RetryPolicy.NEVER, 2, _ -> never());
 
         assertThat(result.response()).isNull();
         assertThat(result.copies()).isOne();
@@ -112,22 +112,22 @@ class ServerCallsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FAILED", "UNSUITABLE", "TIMED_OUT"})
-    void aWriteThatMayHaveBeenAppliedIsNotSentAgain(Kind kind) throws Exception {
-        Result<String> result = call(Repeat.NEVER, 60, _ -> Outcome.noResponse(kind, "lost"));
+    void a_write_that_may_have_been_applied_is_not_sent_again(Kind kind) throws Exception {
+        Result<String> result = call(RetryPolicy.NEVER, 60, _ -> AttemptOutcome.noResponse(kind, "lost"));
 
         assertThat(result).isEqualTo(new Result<String>(null, "lost", 1));
         assertThat(sent).hasSize(1);
     }
 
     @Test
-    void aRejectionDoesNotHideThatALaterWriteMayHaveBeenApplied() throws Exception {
+    void a_rejection_does_not_hide_that_a_later_write_may_have_been_applied() throws Exception {
         Result<String> result =
                 call(
-                        Repeat.NEVER,
+                        RetryPolicy.NEVER,
                         2,
                         _ ->
                                 sent.size() == 1
-                                        ? Outcome.error(Kind.REJECTED, "busy", "busy")
+                                        ? AttemptOutcome.error(Kind.REJECTED, "busy", "busy")
                                         : never());
 
         assertThat(result.response()).isNull();
@@ -135,23 +135,23 @@ class ServerCallsTest {
     }
 
     @Test
-    void ofTwoServersThatConnectOnlyTheFirstGetsAWrite() throws Exception {
+    void of_two_servers_that_connect_only_the_first_gets_a_write() throws Exception {
         CountDownLatch secondHasSent = new CountDownLatch(1);
         CompletableFuture<Boolean> firstMaySend = new CompletableFuture<>();
         Result<String> result =
                 calls.call(
-                        Repeat.NEVER,
+                        RetryPolicy.NEVER,
                         within(60),
                         (server, permit) -> {
                             if (server.equals("a")) {
                                 secondHasSent.await();
                                 firstMaySend.complete(permit.take());
-                                return Outcome.noResponse(Kind.REJECTED, "not sent");
+                                return AttemptOutcome.noResponse(Kind.REJECTED, "not sent");
                             }
                             assertThat(permit.take()).isTrue();
                             secondHasSent.countDown();
                             var _ = firstMaySend.join();
-                            return Outcome.answered(server);
+                            return AttemptOutcome.answered(server);
                         });
 
         assertThat(result).isEqualTo(new Result<>("b", "", 1));
@@ -159,12 +159,12 @@ class ServerCallsTest {
     }
 
     @Test
-    void nothingIsSentAfterTheCallHasReturned() throws Exception {
+    void nothing_is_sent_after_the_call_has_returned() throws Exception {
         all = List.of("a");
         CompletableFuture<ServerCalls.Permit> connecting = new CompletableFuture<>();
         Result<String> result =
                 calls.call(
-                        Repeat.NEVER,
+                        RetryPolicy.NEVER,
                         within(1),
                         (_, permit) -> {
                             connecting.complete(permit);
@@ -176,9 +176,9 @@ class ServerCallsTest {
     }
 
     @Test
-    void serversThatCannotServeTheCallAreAskedOnce() throws Exception {
+    void servers_that_cannot_serve_the_call_are_asked_once() throws Exception {
         Result<String> result =
-                call(Repeat.HARMLESS, 600, _ -> Outcome.error(Kind.UNSUITABLE, "404", "no API"));
+                call(RetryPolicy.HARMLESS, 600, _ -> AttemptOutcome.error(Kind.UNSUITABLE, "404", "no API"));
 
         assertThat(result.response()).isEqualTo("404");
         assertThat(sent).containsExactlyInAnyOrder("a", "b");

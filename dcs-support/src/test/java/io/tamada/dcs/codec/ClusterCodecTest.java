@@ -49,7 +49,7 @@ class ClusterCodecTest {
     }
 
     @Test
-    void aConfigurationPastTheLimitDiffersFromABrokenOne() {
+    void a_configuration_past_the_limit_differs_from_a_broken_one() {
         String large = "{\"a\": [" + "[],".repeat(Input.KEY_VALUES_MAX) + "1]}";
 
         assertThat(understood("config", large.replace("[]", "1")).config()).isNotNull();
@@ -59,7 +59,7 @@ class ClusterCodecTest {
     }
 
     @Test
-    void aPauseIsFoundInAConfigurationThatIsNotRead() {
+    void a_pause_is_found_in_a_configuration_that_is_not_read() {
         for (String rest :
                 List.of(
                         "[" + "1,".repeat(Input.VALUES_MAX) + "1]",
@@ -75,7 +75,7 @@ class ClusterCodecTest {
     }
 
     @Test
-    void aValueThatIsNotUtf8IsNamedAndFreesNoLeaderKey() {
+    void a_value_that_is_not_utf8_is_named_and_frees_no_leader_key() {
         ClusterView member = decode("members/pg0", "{\"conn_url\": \"postgres://z\uFFFDrich/a\"}");
 
         assertThat(member.problems()).containsExactly("members/pg0: not valid UTF-8");
@@ -114,7 +114,7 @@ class ClusterCodecTest {
         }
 
         @Test
-        void may_be_something_else() {
+        void may_be_unreadable() {
             assertThat(complained("initialize", "pg0").initialization())
                     .isEqualTo(new Initialization.Unreadable("pg0"));
         }
@@ -351,7 +351,7 @@ class ClusterCodecTest {
         }
 
         @Test
-        void nothing_is_an_empty_object() {
+        void no_request_is_written_as_an_empty_object() {
             assertThat(ClusterCodec.encode(new DcsEntry.Failover(null))).isEqualTo("{}");
         }
 
@@ -372,7 +372,7 @@ class ClusterCodecTest {
         }
 
         @Test
-        void of_a_switchover_may_bound_its_gap() {
+        void a_switchover_may_have_a_max_gap() {
             String text = "{\"leader\":\"pg0\",\"member\":\"pg1\",\"max_gap\":5}";
             FailoverRequest bounded =
                     new FailoverRequest.Switchover(PG0, PG1, null, Duration.ofSeconds(5));
@@ -381,7 +381,7 @@ class ClusterCodecTest {
         }
 
         @Test
-        void a_moment_that_can_not_be_understood_is_not_now() {
+        void an_invalid_time_does_not_make_a_switchover_immediate() {
             ClusterView view =
                     complained("failover", "{\"leader\":\"pg0\",\"scheduled_at\":\"soon\"}");
             assertThat(Objects.requireNonNull(view.failover()).value())
@@ -403,7 +403,7 @@ class ClusterCodecTest {
                     "{\"leader\":\"pg0\",\"max_gap\":0}",
                     "{\"member\":\"pg1\",\"max_gap\":5}"
                 })
-        void what_can_not_be_understood_is_no_request(String text) {
+        void an_invalid_value_is_no_request(String text) {
             assertThat(complained("failover", text).failover()).isNull();
         }
     }
@@ -457,7 +457,7 @@ class ClusterCodecTest {
                 Map.of(PG1, "http://b:8008/patroni", PG0, "http://a:8008/patroni");
 
         @Test
-        void names_everybody_with_address() {
+        void lists_every_member_with_its_url() {
             FailsafeList list = FailsafeList.ofAll(MEMBERS);
             String text = "{\"pg0\":\"http://a:8008/patroni\",\"pg1\":\"http://b:8008/patroni\"}";
             assertThat(ClusterCodec.encode(new DcsEntry.Failsafe(list))).isEqualTo(text);
@@ -465,7 +465,7 @@ class ClusterCodecTest {
         }
 
         @Test
-        void says_in_an_entry_that_no_member_can_have_that_a_majority_decides() {
+        void marks_majority_mode_with_a_reserved_name() {
             FailsafeList list = new FailsafeList(MEMBERS, Duration.ofSeconds(30));
             String text =
                     "{\"/majority\":\"30\",\"pg0\":\"http://a:8008/patroni\",\"pg1\":\"http://b:8008/patroni\"}";
@@ -475,7 +475,7 @@ class ClusterCodecTest {
 
         @ParameterizedTest
         @ValueSource(strings = {"0", "-1", "soon", "", "99999999999"})
-        void needs_votes_though_it_can_not_be_understood_for_how_long(String seconds) {
+        void still_needs_votes_if_the_duration_is_invalid(String seconds) {
             String text = "{\"/majority\":\"" + seconds + "\",\"pg0\":\"http://a\"}";
             assertThat(understood("failsafe", text).failsafe().value().needsVotes()).isTrue();
         }
@@ -488,13 +488,13 @@ class ClusterCodecTest {
     }
 
     @Test
-    void keys_that_are_not_known_are_passed_over() {
+    void unknown_keys_are_ignored() {
         assertThat(understood("other", "{")).isEqualTo(ClusterView.EMPTY);
         assertThat(understood("members/a/b", "{")).isEqualTo(ClusterView.EMPTY);
     }
 
     @Test
-    void nothing_that_others_write_throws() {
+    void no_stored_value_makes_decoding_throw() {
         String[] keys = {
             "initialize",
             "config",
@@ -576,15 +576,15 @@ class ClusterCodecTest {
     }
 
     @Test
-    void aStandbyClusterStaysOneIfItsSectionIsNotUtf8() {
+    void a_standby_cluster_stays_one_if_its_section_is_not_utf8() {
         String text =
                 "{\"standby_cluster\": {\"restore_command\": \"z\uFFFDrich\"}, \"synchronous_mode\": \"\uFFFD\"}";
         ConfigDocument unread = Objects.requireNonNull(decode("config", text).unreadConfig());
         ConfigDocument known =
                 ConfigDocument.EMPTY.with("standby_cluster.restore_command", "zürich");
 
-        assertThat(UnreadConfig.onto(ConfigDocument.EMPTY, unread).root())
+        assertThat(UnreadConfig.applyTo(ConfigDocument.EMPTY, unread).root())
                 .containsOnlyKeys("standby_cluster");
-        assertThat(UnreadConfig.onto(known, unread)).isEqualTo(known);
+        assertThat(UnreadConfig.applyTo(known, unread)).isEqualTo(known);
     }
 }

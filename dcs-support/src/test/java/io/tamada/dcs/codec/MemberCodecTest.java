@@ -60,7 +60,7 @@ class MemberCodecTest {
 
     @ParameterizedTest
     @ValueSource(strings = {PRIMARY, REPLICA})
-    void measured_members_read_and_write_the_same(String text) {
+    void recorded_member_keys_survive_a_round_trip(String text) {
         assertThat(encode(understood(text))).isEqualTo(text);
     }
 
@@ -181,7 +181,7 @@ class MemberCodecTest {
     }
 
     @Test
-    void a_connection_may_come_in_parts() {
+    void the_connection_url_may_be_given_as_conn_kwargs() {
         assertThat(understood("{\"conn_kwargs\":{\"host\":\"10.0.0.1\",\"port\":5433}}").connUrl())
                 .isEqualTo("postgres://10.0.0.1:5433/postgres");
         assertThat(understood("{\"conn_kwargs\":{\"host\":\"::1\"}}").connUrl())
@@ -210,7 +210,7 @@ class MemberCodecTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{", "[]", "null", "\"x\"", "1"})
-    void what_can_not_be_understood_is_a_member_of_unknown_state(String text) {
+    void an_invalid_key_is_a_member_of_unknown_state(String text) {
         ClusterView view = view(text);
         assertThat(view.problems()).singleElement().asString().startsWith("members/pg1:");
         MemberStatus member = Objects.requireNonNull(view.member(NAME));

@@ -31,13 +31,13 @@ record Acls(List<ACL> configured, boolean hasLogin) {
     }
 
     /// Whether new nodes take the ACL of the cluster's base node.
-    boolean inherits() {
+    boolean inheritsFromBase() {
         return hasLogin && configured.isEmpty();
     }
 
     /// Whether the configuration restricts who can write the cluster's nodes.
-    boolean protects() {
-        return inherits() || isClosed(configured);
+    boolean restrictsWrites() {
+        return inheritsFromBase() || isRestricted(configured);
     }
 
     /// Returns the ACL of a node that other members, or other clusters, may have to write.
@@ -47,11 +47,11 @@ record Acls(List<ACL> configured, boolean hasLogin) {
 
     /// Returns the ACL of a node that only clients with this configuration write.
     List<ACL> own() {
-        return inherits() ? OWN : shared();
+        return inheritsFromBase() ? OWN : shared();
     }
 
     /// Whether the ACL gives everybody a permission other than read.
-    static boolean isOpen(List<ACL> acl) {
+    static boolean isWorldWritable(List<ACL> acl) {
         return acl.stream()
                 .anyMatch(entry ->
                         entry.getId().equals(ZooDefs.Ids.ANYONE_ID_UNSAFE)
@@ -59,8 +59,8 @@ record Acls(List<ACL> configured, boolean hasLogin) {
     }
 
     /// Whether an ACL that was read restricts writes and can be copied to another node. It cannot be copied if the server has hidden its password hashes, as it does for a client that may not change the ACL.
-    static boolean isClosed(List<ACL> acl) {
-        return !isOpen(acl)
+    static boolean isRestricted(List<ACL> acl) {
+        return !isWorldWritable(acl)
                 && acl.stream().anyMatch(entry -> (entry.getPerms() & ZooDefs.Perms.WRITE) != 0)
                 && acl.stream().noneMatch(Acls::isHidden);
     }
@@ -76,7 +76,7 @@ record Acls(List<ACL> configured, boolean hasLogin) {
         List<ACL> common = new ArrayList<>(members.getFirst());
         members.forEach(common::retainAll);
         // Without set_acls, a member has every identity in its node's ACL. With set_acls it may have only one of them, so all members must have the same ACL.
-        boolean admitsAll = inherits() || members.stream().allMatch(common::containsAll);
-        return admitsAll && isClosed(common) ? common : null;
+        boolean admitsAll = inheritsFromBase() || members.stream().allMatch(common::containsAll);
+        return admitsAll && isRestricted(common) ? common : null;
     }
 }

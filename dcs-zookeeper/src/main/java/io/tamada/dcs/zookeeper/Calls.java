@@ -19,19 +19,19 @@ final class Calls {
     private Calls() {}
 
     /// Executes the operations atomically. Reads see one consistent state.
-    static Answer multi(ZooKeeper connection, List<Op> operations, Deadline by)
+    static ZooKeeperReply multi(ZooKeeper connection, List<Op> operations, Deadline by)
             throws InterruptedException {
         if (!connection.getState().isConnected()) {
-            return Answer.unsent();
+            return ZooKeeperReply.unsent();
         }
-        return awaited(send(connection, operations), by);
+        return awaitReply(send(connection, operations), by);
     }
 
-    private static CompletableFuture<Answer> send(ZooKeeper connection, List<Op> operations) {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
+    private static CompletableFuture<ZooKeeperReply> send(ZooKeeper connection, List<Op> operations) {
+        CompletableFuture<ZooKeeperReply> answer = new CompletableFuture<>();
         connection.multi(
                 operations,
-                (code, _, _, results) -> answer.complete(Answer.of(code, results)),
+                (code, _, _, results) -> answer.complete(ZooKeeperReply.of(code, results)),
                 null);
         return answer;
     }
@@ -39,67 +39,67 @@ final class Calls {
     /// Reads a state that includes all earlier writes, whichever server accepted them.
     ///
     /// @param inOneRequest needs ZooKeeper 3.6; an older server closes the connection
-    static Answer read(
+    static ZooKeeperReply read(
             ZooKeeper connection, String base, List<Op> reads, boolean inOneRequest, Deadline by)
             throws InterruptedException {
         if (!connection.getState().isConnected()) {
-            return Answer.unsent();
+            return ZooKeeperReply.unsent();
         }
-        CompletableFuture<Answer> synced = new CompletableFuture<>();
-        connection.sync(base, (code, _, _) -> synced.complete(Answer.of(code, null)), null);
-        CompletableFuture<Answer> answer =
+        CompletableFuture<ZooKeeperReply> synced = new CompletableFuture<>();
+        connection.sync(base, (code, _, _) -> synced.complete(ZooKeeperReply.of(code, null)), null);
+        CompletableFuture<ZooKeeperReply> answer =
                 inOneRequest
                         ? send(connection, reads)
                         : SeparateReads.send(connection, base, reads, by);
-        Answer first = awaited(synced, by);
-        return first.code() == Code.OK ? awaited(answer, by) : first;
+        ZooKeeperReply first = awaitReply(synced, by);
+        return first.code() == Code.OK ? awaitReply(answer, by) : first;
     }
 
     /// Reads the ACL of a node.
     ///
     /// @param read receives the ACL if the read succeeds
-    static Answer acl(ZooKeeper connection, String path, Consumer<AclAnswer> read, Deadline by)
+    static ZooKeeperReply acl(ZooKeeper connection, String path, Consumer<AclReply> read, Deadline by)
             throws InterruptedException {
         if (!connection.getState().isConnected()) {
-            return Answer.unsent();
+            return ZooKeeperReply.unsent();
         }
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        CompletableFuture<ZooKeeperReply> answer = new CompletableFuture<>();
         connection.sync(path, (_, _, _) -> {}, null);
         connection.getACL(
                 path,
                 new Stat(),
                 (code, _, _, acl, stat) -> {
-                    Answer result = Answer.of(code, null);
+                    ZooKeeperReply result = ZooKeeperReply.of(code, null);
                     if (result.isOk()) {
-                        read.accept(new AclAnswer(result, acl, stat.getAversion()));
+                        read.accept(new AclReply(result, acl, stat.getAversion()));
                     }
                     answer.complete(result);
                 },
                 null);
-        return awaited(answer, by);
+        return awaitReply(answer, by);
     }
 
-    static Answer setAcl(ZooKeeper connection, String path, List<ACL> acl, int version, Deadline by)
+    static ZooKeeperReply setAcl(ZooKeeper connection, String path, List<ACL> acl, int version, Deadline by)
             throws InterruptedException {
         if (!connection.getState().isConnected()) {
-            return Answer.unsent();
+            return ZooKeeperReply.unsent();
         }
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        CompletableFuture<ZooKeeperReply> answer = new CompletableFuture<>();
         connection.setACL(
                 path,
                 acl,
                 version,
-                (code, _, _, _) -> answer.complete(Answer.of(code, null)),
+                (code, _, _, _) -> answer.complete(ZooKeeperReply.of(code, null)),
                 null);
-        return awaited(answer, by);
+        return awaitReply(answer, by);
     }
 
-    private static Answer awaited(CompletableFuture<Answer> answer, Deadline by)
+    private static ZooKeeperReply awaitReply(CompletableFuture<ZooKeeperReply> answer, Deadline by)
             throws InterruptedException {
         try {
             return answer.get(by.remaining().toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
-            return Answer.late();
+            return ZooKeeperReply.timedOut();
         } catch (ExecutionException e) {
             throw new IllegalStateException(
                     "unexpected failure while waiting for a ZooKeeper response", e);

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /// Resolves the configured ZooKeeper servers. Each IP address of a host name is treated as a separate server.
 final class Ensemble {
-    private final TimeSource time = new SystemTime.Brief();
+    private final TimeSource time = new SystemTime.WithoutSuspendTime();
     private final HostAddresses addresses = new HostAddresses(time);
     private final Supplier<List<InetSocketAddress>> names;
 

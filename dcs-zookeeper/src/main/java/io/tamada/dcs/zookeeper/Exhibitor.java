@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Exhibitor implements EnsembleProvider {
 
     private static final System.Logger LOG = System.getLogger(Exhibitor.class.getName());
-    private static final Duration ANSWER_MAX = Duration.ofMillis(3100);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(3100);
 
     /// The poll interval until the first response.
     private static final Duration INITIAL_INTERVAL = Duration.ofSeconds(5);
@@ -64,9 +64,9 @@ final class Exhibitor implements EnsembleProvider {
     }
 
     private void poll() {
-        try (HttpLine http = new HttpLine(null, ANSWER_MAX)) {
+        try (HttpLine http = new HttpLine(null, REQUEST_TIMEOUT)) {
             while (true) {
-                heard(ask(http));
+                updateServers(fetchServers(http));
                 Duration pause = servers.isEmpty() ? INITIAL_INTERVAL : settings.interval();
                 TimeUnit.NANOSECONDS.sleep(
                         Math.min(pause.toNanos(), settings.interval().toNanos()));
@@ -76,7 +76,7 @@ final class Exhibitor implements EnsembleProvider {
         }
     }
 
-    private void heard(@Nullable List<InetSocketAddress> answer) {
+    private void updateServers(@Nullable List<InetSocketAddress> answer) {
         if (answer == null && !failing) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -92,14 +92,14 @@ final class Exhibitor implements EnsembleProvider {
 
     /// Queries the hosts in turn, starting with those that run a known ZooKeeper server. Returns
     /// null if none responds.
-    private @Nullable List<InetSocketAddress> ask(HttpLine http) throws InterruptedException {
-        List<String> beside = new ArrayList<>();
-        servers.forEach(server -> beside.add(ExhibitorSettings.bracketed(server.getHostString())));
-        Collections.shuffle(beside);
-        Set<String> hosts = new LinkedHashSet<>(beside);
+    private @Nullable List<InetSocketAddress> fetchServers(HttpLine http) throws InterruptedException {
+        List<String> zooKeeperHosts = new ArrayList<>();
+        servers.forEach(server -> zooKeeperHosts.add(ExhibitorSettings.bracketed(server.getHostString())));
+        Collections.shuffle(zooKeeperHosts);
+        Set<String> hosts = new LinkedHashSet<>(zooKeeperHosts);
         hosts.addAll(settings.hosts());
         for (String host : hosts) {
-            List<InetSocketAddress> answer = ask(http, host);
+            List<InetSocketAddress> answer = fetchServers(http, host);
             if (answer != null) {
                 return answer;
             }
@@ -107,16 +107,16 @@ final class Exhibitor implements EnsembleProvider {
         return null;
     }
 
-    private @Nullable List<InetSocketAddress> ask(HttpLine http, String host)
+    private @Nullable List<InetSocketAddress> fetchServers(HttpLine http, String host)
             throws InterruptedException {
         String address = "http://" + host + ":" + settings.port() + "/exhibitor/v1/cluster/list";
         try {
             HttpRequest.Builder request =
-                    HttpRequest.newBuilder(UrlHost.askable(URI.create(address), ANSWER_MAX));
-            return http.send(request, Deadline.after(new SystemTime.Brief(), ANSWER_MAX))
+                    HttpRequest.newBuilder(UrlHost.forHttpClient(URI.create(address), REQUEST_TIMEOUT));
+            return http.send(request, Deadline.after(new SystemTime.WithoutSuspendTime(), REQUEST_TIMEOUT))
                                     instanceof HttpLine.Reply.Answered(var response)
                             && response.statusCode() == 200
-                    ? listed(response.body())
+                    ? parseServers(response.body())
                     : null;
         } catch (IllegalArgumentException _) {
             // The host name is invalid in a URL or cannot be resolved.
@@ -125,7 +125,7 @@ final class Exhibitor implements EnsembleProvider {
     }
 
     /// Returns the servers in a response, or null if it lists none.
-    static @Nullable List<InetSocketAddress> listed(String body) {
+    static @Nullable List<InetSocketAddress> parseServers(String body) {
         try {
             Map<String, @Nullable Object> tree = Json.parseObject(body);
             List<InetSocketAddress> found = new ArrayList<>();

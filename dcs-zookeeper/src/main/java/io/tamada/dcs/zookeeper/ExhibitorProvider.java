@@ -69,9 +69,9 @@ public final class ExhibitorProvider implements DcsProvider {
         LibraryLogging.disableByDefault();
         ZooKeeperSettings settings =
                 ZooKeeperSettings.withoutServers(ExhibitorSettings.SECTION, section);
-        SharedConnection work = connection(settings, section, timeout);
+        SharedConnection shared = connection(settings, section, timeout);
         return new ZooKeeperStore(
-                new Layout(paths, settings.access(), mayBeInUse), work, _ -> {}, time, work::close);
+                new NodeLayout(paths, settings.access(), mayBeInUse), shared, _ -> {}, time, shared::close);
     }
 
     @Override
@@ -91,9 +91,9 @@ public final class ExhibitorProvider implements DcsProvider {
     private static SharedConnection connection(
             ZooKeeperSettings settings, ConfigDocument section, Duration timeout) {
         Exhibitor exhibitor = new Exhibitor(ExhibitorSettings.of(section));
-        SharedConnection work =
-                new SharedConnection(new Dialer(exhibitor::servers, settings), exhibitor, timeout);
-        exhibitor.onChange(work::move);
-        return work;
+        SharedConnection shared =
+                new SharedConnection(new ZooKeeperConnector(exhibitor::servers, settings), exhibitor, timeout);
+        exhibitor.onChange(shared::reconnect);
+        return shared;
     }
 }

@@ -58,10 +58,10 @@ record ExhibitorSettings(List<String> hosts, int port, Duration interval) {
         List<String> hosts =
                 section.list("hosts").stream().map(text -> host(section, text)).toList();
         if (hosts.isEmpty()) {
-            throw section.wrong("hosts", "is missing; specify at least one Exhibitor host");
+            throw section.invalidSetting("hosts", "is missing; specify at least one Exhibitor host");
         }
         if (section.at("port") == null) {
-            throw section.wrong("port", "is missing");
+            throw section.invalidSetting("port", "is missing");
         }
         return new ExhibitorSettings(hosts, section.port("port", 0), interval(section));
     }
@@ -73,7 +73,7 @@ record ExhibitorSettings(List<String> hosts, int port, Duration interval) {
         }
         long seconds = Values.seconds(given).orElse(0);
         if (seconds < 1) {
-            throw section.wrong(
+            throw section.invalidSetting(
                     "poll_interval",
                     "'" + given + "' is not a valid number of seconds (at least 1)");
         }
@@ -83,14 +83,14 @@ record ExhibitorSettings(List<String> hosts, int port, Duration interval) {
     private static String host(StoreSection section, String text) {
         String host = bracketed(text);
         try {
-            UrlHost place = UrlHost.of(new URI("http://" + host));
-            if (place != null && place.port() < 0) {
+            UrlHost urlHost = UrlHost.of(new URI("http://" + host));
+            if (urlHost != null && urlHost.port() < 0) {
                 return host;
             }
         } catch (URISyntaxException _) {
             // Reported below.
         }
-        throw section.wrong(
+        throw section.invalidSetting(
                 "hosts",
                 "'" + text + "' is not a valid host; specify the port in the port setting");
     }

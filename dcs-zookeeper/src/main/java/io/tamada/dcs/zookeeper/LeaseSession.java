@@ -20,16 +20,16 @@ final class LeaseSession {
 
     /// The result of a renewal or a write.
     sealed interface Outcome {
-        record Done(Answer answer) implements Outcome {}
+        record Done(ZooKeeperReply answer) implements Outcome {}
 
         record Gone() implements Outcome {}
     }
 
     private interface Call {
-        Answer over(SessionConnection connection) throws InterruptedException;
+        ZooKeeperReply over(SessionConnection connection) throws InterruptedException;
     }
 
-    private final Dialer dialer;
+    private final ZooKeeperConnector connector;
     private final TimeSource time;
     private final ScheduledExecutorService timer;
     private final long id;
@@ -42,12 +42,12 @@ final class LeaseSession {
 
     /// @param openedAt the monotonic time just before the session was opened
     LeaseSession(
-            Dialer dialer,
+            ZooKeeperConnector connector,
             TimeSource time,
             ScheduledExecutorService timer,
             SessionConnection connection,
             long openedAt) {
-        this.dialer = dialer;
+        this.connector = connector;
         this.time = time;
         this.timer = timer;
         this.connection = connection;
@@ -93,21 +93,21 @@ final class LeaseSession {
         while (true) {
             long begun = time.nanos();
             switch (connected(true, by)) {
-                case Dial.Expired _ -> {
+                case ConnectResult.Expired _ -> {
                     return new Outcome.Gone();
                 }
-                case Dial.Failed(String problem) -> {
-                    return new Outcome.Done(Answer.unsent(problem));
+                case ConnectResult.Failed(String problem) -> {
+                    return new Outcome.Done(ZooKeeperReply.unsent(problem));
                 }
-                case Dial.Connected(SessionConnection fresh) -> {
-                    Answer agreed = fresh.multi(List.of(Op.check(check, -1)), by);
-                    Answer answer =
-                            isSettled(agreed) && !reads.isEmpty()
+                case ConnectResult.Connected(SessionConnection fresh) -> {
+                    ZooKeeperReply agreed = fresh.multi(List.of(Op.check(check, -1)), by);
+                    ZooKeeperReply answer =
+                            isFromEnsemble(agreed) && !reads.isEmpty()
                                     ? fresh.read(check, reads, false, by)
                                     : agreed;
-                    if (!isOver(answer) || by.hasPassed()) {
-                        if (isSettled(agreed) && !answer.isUnknown()) {
-                            renewed(begun);
+                    if (!isConnectionUnusable(answer) || by.hasPassed()) {
+                        if (isFromEnsemble(agreed) && !answer.isUnknown()) {
+                            recordRenewal(begun);
                         }
                         return gone ? new Outcome.Gone() : new Outcome.Done(answer);
                     }
@@ -124,25 +124,25 @@ final class LeaseSession {
     Outcome keep(String check, Deadline by) throws InterruptedException {
         long begun = time.nanos();
         Deadline half = by.within(by.remaining().dividedBy(2));
-        Outcome outcome = asked(open -> open.multi(List.of(Op.check(check, -1)), half), true, half);
-        if (!(outcome instanceof Outcome.Done(Answer answer))) {
+        Outcome outcome = execute(open -> open.multi(List.of(Op.check(check, -1)), half), true, half);
+        if (!(outcome instanceof Outcome.Done(ZooKeeperReply answer))) {
             return outcome;
         }
-        if (!isSettled(answer)) {
+        if (!isFromEnsemble(answer)) {
             return renew(check, List.of(), by);
         }
-        renewed(begun);
+        recordRenewal(begun);
         return outcome;
     }
 
-    private synchronized void renewed(long at) {
+    private synchronized void recordRenewal(long at) {
         if (at - renewedAt > 0) {
             renewedAt = at;
         }
     }
 
     /// True for a result from the ensemble, as opposed to a connection error.
-    static boolean isSettled(Answer answer) {
+    static boolean isFromEnsemble(ZooKeeperReply answer) {
         return switch (answer.code()) {
             case OK, NONODE, NOAUTH, BADVERSION -> true;
             default -> false;
@@ -150,35 +150,35 @@ final class LeaseSession {
     }
 
     /// True if the connection is no longer usable, regardless of the session's state.
-    private static boolean isOver(Answer answer) {
+    private static boolean isConnectionUnusable(ZooKeeperReply answer) {
         return answer.code() == Code.SESSIONMOVED || answer.code() == Code.CONNECTIONLOSS;
     }
 
     /// Writes over a connection of the session.
     Outcome multi(List<Op> operations, Deadline by) throws InterruptedException {
-        return asked(open -> open.multi(operations, by), false, by);
+        return execute(open -> open.multi(operations, by), false, by);
     }
 
     /// Reads a state that includes all earlier writes.
     Outcome read(String base, List<Op> reads, Deadline by) throws InterruptedException {
-        return asked(open -> open.read(base, reads, dialer.readsInOneRequest(), by), true, by);
+        return execute(open -> open.read(base, reads, connector.readsInOneRequest(), by), true, by);
     }
 
-    private Outcome asked(Call call, boolean repeatable, Deadline by) throws InterruptedException {
+    private Outcome execute(Call call, boolean repeatable, Deadline by) throws InterruptedException {
         while (true) {
             switch (connected(false, by)) {
-                case Dial.Expired _ -> {
+                case ConnectResult.Expired _ -> {
                     return new Outcome.Gone();
                 }
-                case Dial.Failed(String problem) -> {
-                    return new Outcome.Done(Answer.unsent(problem));
+                case ConnectResult.Failed(String problem) -> {
+                    return new Outcome.Done(ZooKeeperReply.unsent(problem));
                 }
-                case Dial.Connected(SessionConnection open) -> {
-                    Answer answer = call.over(open);
+                case ConnectResult.Connected(SessionConnection open) -> {
+                    ZooKeeperReply answer = call.over(open);
                     if (gone) {
                         return new Outcome.Gone();
                     }
-                    if (!isOver(answer)) {
+                    if (!isConnectionUnusable(answer)) {
                         return new Outcome.Done(answer);
                     }
                     open.retire();
@@ -194,24 +194,24 @@ final class LeaseSession {
     }
 
     /// Returns the current connection or opens a new one.
-    private Dial connected(boolean reconnect, Deadline by) throws InterruptedException {
+    private ConnectResult connected(boolean reconnect, Deadline by) throws InterruptedException {
         if (!connecting.tryLock(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
-            return new Dial.Failed("another call is still connecting");
+            return new ConnectResult.Failed("another call is still connecting");
         }
         try {
             if (gone) {
-                return new Dial.Expired();
+                return new ConnectResult.Expired();
             }
             if (!reconnect && connection.isUsable()) {
-                return new Dial.Connected(connection);
+                return new ConnectResult.Connected(connection);
             }
-            Dial dial = dialer.dial(id, password, timeoutMillis, by);
-            switch (dial) {
-                case Dial.Connected(SessionConnection fresh) -> adopt(fresh);
-                case Dial.Expired _ -> abandon();
-                case Dial.Failed _ -> {}
+            ConnectResult result = connector.connect(id, password, timeoutMillis, by);
+            switch (result) {
+                case ConnectResult.Connected(SessionConnection fresh) -> adopt(fresh);
+                case ConnectResult.Expired _ -> abandon();
+                case ConnectResult.Failed _ -> {}
             }
-            return gone ? new Dial.Expired() : dial;
+            return gone ? new ConnectResult.Expired() : result;
         } finally {
             connecting.unlock();
         }
@@ -258,7 +258,7 @@ final class LeaseSession {
     }
 
     /// Whether the token names this session.
-    boolean isNamed(@Nullable String token) {
+    boolean hasId(@Nullable String token) {
         return Node.token(id).equals(token);
     }
 }

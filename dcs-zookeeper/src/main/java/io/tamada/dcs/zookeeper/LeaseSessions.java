@@ -21,14 +21,14 @@ final class LeaseSessions implements AutoCloseable {
     /// The delay after expiry before a session is ended, so that responses in transit arrive first.
     private static final Duration GRACE = Duration.ofMillis(20);
 
-    private final Dialer dialer;
+    private final ZooKeeperConnector connector;
     private final TimeSource time;
     private final Map<String, LeaseSession> open = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor timer;
     private volatile @Nullable Duration loggedTtl;
 
-    LeaseSessions(Dialer dialer, TimeSource time) {
-        this.dialer = dialer;
+    LeaseSessions(ZooKeeperConnector connector, TimeSource time) {
+        this.connector = connector;
         this.time = time;
         this.timer =
                 new ScheduledThreadPoolExecutor(1, PlatformThreads.factory("zookeeper-sessions"));
@@ -39,24 +39,24 @@ final class LeaseSessions implements AutoCloseable {
     SessionResult open(Duration ttl, Deadline by) throws InterruptedException {
         long begun = time.nanos();
         int millis = (int) Math.min(Integer.MAX_VALUE, ttl.toMillis());
-        return switch (dialer.dial(0, new byte[0], millis, by)) {
-            case Dial.Failed(String problem) -> new SessionResult.Unknown(problem);
-            case Dial.Expired _ -> new SessionResult.Unknown("cannot open a ZooKeeper session");
-            case Dial.Connected(SessionConnection connection) -> {
-                LeaseSession session = new LeaseSession(dialer, time, timer, connection, begun);
+        return switch (connector.connect(0, new byte[0], millis, by)) {
+            case ConnectResult.Failed(String problem) -> new SessionResult.Unknown(problem);
+            case ConnectResult.Expired _ -> new SessionResult.Unknown("cannot open a ZooKeeper session");
+            case ConnectResult.Connected(SessionConnection connection) -> {
+                LeaseSession session = new LeaseSession(connector, time, timer, connection, begun);
                 open.put(session.toString(), session);
                 if (timer.isShutdown()) {
                     session.end();
                     yield new SessionResult.Unknown(ZooKeeperStore.CLOSED);
                 }
-                watchOver(session);
+                scheduleExpiry(session);
                 warnIfShortened(ttl, session.ttl());
-                yield new SessionResult.Granted(described(session));
+                yield new SessionResult.Granted(toSession(session));
             }
         };
     }
 
-    static Session described(LeaseSession session) {
+    static Session toSession(LeaseSession session) {
         return new Session(session.toString(), session.ttl());
     }
 
@@ -70,7 +70,7 @@ final class LeaseSessions implements AutoCloseable {
         return found;
     }
 
-    private void watchOver(LeaseSession session) {
+    private void scheduleExpiry(LeaseSession session) {
         if (session.isGone()) {
             open.remove(session.toString(), session);
             return;
@@ -79,7 +79,7 @@ final class LeaseSessions implements AutoCloseable {
         if (left.isPositive()) {
             var _ =
                     timer.schedule(
-                            () -> watchOver(session),
+                            () -> scheduleExpiry(session),
                             left.plus(GRACE).toNanos(),
                             TimeUnit.NANOSECONDS);
         } else {

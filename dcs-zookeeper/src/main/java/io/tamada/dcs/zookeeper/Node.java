@@ -39,7 +39,7 @@ record Node(String value, Stat stat) {
     }
 
     /// Returns the results of a read, or null if it failed. A missing node is not a failure.
-    static @Nullable List<OpResult> results(Answer answer) {
+    static @Nullable List<OpResult> results(ZooKeeperReply answer) {
         List<OpResult> results = answer.results();
         if (results == null) {
             return null;

@@ -12,13 +12,13 @@ final class OneConnection implements HostProvider {
             InetSocketAddress.createUnresolved("connected-once.invalid", 1);
 
     private final InetSocketAddress server;
-    private final Runnable over;
+    private final Runnable onEnd;
     private final AtomicBoolean used = new AtomicBoolean();
 
-    /// @param over called when the connection has ended or could not be established
-    OneConnection(InetSocketAddress server, Runnable over) {
+    /// @param onEnd called when the connection has ended or could not be established
+    OneConnection(InetSocketAddress server, Runnable onEnd) {
         this.server = server;
-        this.over = over;
+        this.onEnd = onEnd;
     }
 
     @Override
@@ -29,7 +29,7 @@ final class OneConnection implements HostProvider {
     @Override
     public InetSocketAddress next(long spinDelay) {
         if (used.getAndSet(true)) {
-            over.run();
+            onEnd.run();
             return NOWHERE;
         }
         return server;

@@ -23,7 +23,7 @@ final class SeparateReads {
     private SeparateReads() {}
 
     /// Repeats the reads while the nodes change, until the deadline.
-    static CompletableFuture<Answer> send(
+    static CompletableFuture<ZooKeeperReply> send(
             ZooKeeper connection, String base, List<Op> reads, Deadline by) {
         List<Op> pass =
                 reads.size() == 1
@@ -37,7 +37,7 @@ final class SeparateReads {
                                 .toArray(CompletableFuture<?>[]::new))
                 .thenCompose(_ -> {
                     List<Read> seen = second.stream().map(CompletableFuture::join).toList();
-                    Answer answer = answer(seen.subList(seen.size() - reads.size(), seen.size()));
+                    ZooKeeperReply answer = answer(seen.subList(seen.size() - reads.size(), seen.size()));
                     if (answer.results() == null
                             || IntStream.range(0, seen.size())
                                     .allMatch(i ->
@@ -47,16 +47,16 @@ final class SeparateReads {
                         return CompletableFuture.completedFuture(answer);
                     }
                     return by.hasPassed()
-                            ? CompletableFuture.completedFuture(Answer.late())
+                            ? CompletableFuture.completedFuture(ZooKeeperReply.timedOut())
                             : send(connection, base, reads, by);
                 });
     }
 
     /// Combines the reads into the result that a `multi` would return, with the code of the first read that failed.
-    private static Answer answer(List<Read> reads) {
+    private static ZooKeeperReply answer(List<Read> reads) {
         for (Read read : reads) {
             if (!Set.of(Code.OK, Code.NONODE, Code.NOAUTH).contains(read.code())) {
-                return Answer.of(read.code().intValue(), null);
+                return ZooKeeperReply.of(read.code().intValue(), null);
             }
         }
         Code code =
@@ -65,7 +65,7 @@ final class SeparateReads {
                         .filter(each -> each != Code.OK)
                         .findFirst()
                         .orElse(Code.OK);
-        return Answer.of(code.intValue(), reads.stream().map(Read::result).toList());
+        return ZooKeeperReply.of(code.intValue(), reads.stream().map(Read::result).toList());
     }
 
     private static List<CompletableFuture<Read>> send(ZooKeeper connection, List<Op> reads) {

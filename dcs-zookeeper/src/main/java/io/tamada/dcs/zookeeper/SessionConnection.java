@@ -12,7 +12,7 @@ import org.apache.zookeeper.Op;
 /// sent over it is never sent.
 final class SessionConnection {
 
-    private final Handle handle;
+    private final ZooKeeperHandle handle;
 
     /// The reference count: one per call in progress, plus one until the connection is retired.
     private final AtomicInteger users = new AtomicInteger(1);
@@ -21,7 +21,7 @@ final class SessionConnection {
     private volatile long usedAt;
     private final AtomicBoolean retired = new AtomicBoolean();
 
-    SessionConnection(Handle handle, TimeSource time) {
+    SessionConnection(ZooKeeperHandle handle, TimeSource time) {
         this.handle = handle;
         this.time = time;
         this.usedAt = time.nanos();
@@ -48,7 +48,7 @@ final class SessionConnection {
         return !retired.get() && handle.getState().isConnected();
     }
 
-    Answer multi(List<Op> operations, Deadline by) throws InterruptedException {
+    ZooKeeperReply multi(List<Op> operations, Deadline by) throws InterruptedException {
         users.incrementAndGet();
         try {
             return Calls.multi(handle, operations, by);
@@ -57,7 +57,7 @@ final class SessionConnection {
         }
     }
 
-    Answer read(String base, List<Op> reads, boolean inOneRequest, Deadline by)
+    ZooKeeperReply read(String base, List<Op> reads, boolean inOneRequest, Deadline by)
             throws InterruptedException {
         users.incrementAndGet();
         try {

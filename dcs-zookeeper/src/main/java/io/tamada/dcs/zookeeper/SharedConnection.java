@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
 final class SharedConnection implements AutoCloseable {
 
     private interface Call {
-        Answer over(ZooKeeper connection) throws InterruptedException;
+        ZooKeeperReply over(ZooKeeper connection) throws InterruptedException;
     }
 
-    private final Dialer dialer;
+    private final ZooKeeperConnector connector;
     private final CuratorFramework curator;
 
     /// The watched clusters, by their base path. They stay watched until this is closed.
@@ -47,7 +47,7 @@ final class SharedConnection implements AutoCloseable {
 
     /// Only this handle's events are processed. A replaced handle may still report connection
     /// events.
-    private volatile @Nullable Handle newest;
+    private volatile @Nullable ZooKeeperHandle newest;
 
     /// The newest handle while it is connected; otherwise null.
     private @Nullable ZooKeeper connection;
@@ -63,8 +63,8 @@ final class SharedConnection implements AutoCloseable {
     }
 
     /// @param timeout the session timeout
-    SharedConnection(Dialer dialer, EnsembleProvider servers, Duration timeout) {
-        this.dialer = dialer;
+    SharedConnection(ZooKeeperConnector connector, EnsembleProvider servers, Duration timeout) {
+        this.connector = connector;
 
         int millis = (int) timeout.toMillis();
         this.curator =
@@ -78,23 +78,23 @@ final class SharedConnection implements AutoCloseable {
                                 ZookeeperCompatibility.builder()
                                         .hasPersistentWatchers(false)
                                         .build())
-                        .zookeeperFactory((_, wanted, watcher, _) -> opened(wanted, watcher))
+                        .zookeeperFactory((_, wanted, watcher, _) -> openHandle(wanted, watcher))
                         .build();
         curator.start();
     }
 
-    private ZooKeeper opened(int timeoutMillis, Watcher watcher) throws java.io.IOException {
-        Handle[] self = new Handle[1];
+    private ZooKeeper openHandle(int timeoutMillis, Watcher watcher) throws java.io.IOException {
+        ZooKeeperHandle[] self = new ZooKeeperHandle[1];
         lock.lock();
         try {
             // The lock delays events until the handle has been assigned.
             self[0] =
-                    dialer.permanent(
+                    connector.openReconnectingHandle(
                             timeoutMillis,
                             event -> {
                                 boolean connected =
                                         event.getType() == EventType.None
-                                                && turned(event.getState(), self);
+                                                && recordState(event.getState(), self);
                                 watcher.process(event);
                                 // Restart the caches after Curator has processed the event: a cache sets its watches only if Curator knows that it is connected.
                                 if (connected && !closed) {
@@ -112,7 +112,7 @@ final class SharedConnection implements AutoCloseable {
     /// Records a change of a handle's connection state.
     ///
     /// @return whether the newest handle has connected
-    private boolean turned(KeeperState state, Handle[] self) {
+    private boolean recordState(KeeperState state, ZooKeeperHandle[] self) {
         boolean connected = state == KeeperState.SyncConnected;
         lock.lock();
         try {
@@ -139,12 +139,12 @@ final class SharedConnection implements AutoCloseable {
                         .add(wakeUps);
     }
 
-    Dialer dialer() {
-        return dialer;
+    ZooKeeperConnector connector() {
+        return connector;
     }
 
     List<Finding> problems() {
-        return dialer.version().problems();
+        return connector.version().problems();
     }
 
     /// Waits for the current connection.
@@ -170,36 +170,36 @@ final class SharedConnection implements AutoCloseable {
     }
 
     /// Executes the operations atomically.
-    Answer multi(List<Op> operations, Deadline by) throws InterruptedException {
-        return asked(connection -> Calls.multi(connection, operations, by), by);
+    ZooKeeperReply multi(List<Op> operations, Deadline by) throws InterruptedException {
+        return execute(connection -> Calls.multi(connection, operations, by), by);
     }
 
-    AclAnswer acl(String path, Deadline by) throws InterruptedException {
-        CompletableFuture<AclAnswer> read = new CompletableFuture<>();
-        Answer answer = asked(connection -> Calls.acl(connection, path, read::complete, by), by);
-        return read.getNow(new AclAnswer(answer, List.of(), 0));
+    AclReply acl(String path, Deadline by) throws InterruptedException {
+        CompletableFuture<AclReply> read = new CompletableFuture<>();
+        ZooKeeperReply answer = execute(connection -> Calls.acl(connection, path, read::complete, by), by);
+        return read.getNow(new AclReply(answer, List.of(), 0));
     }
 
     /// @param version the version that the present ACL must have
-    Answer setAcl(String path, List<ACL> acl, int version, Deadline by)
+    ZooKeeperReply setAcl(String path, List<ACL> acl, int version, Deadline by)
             throws InterruptedException {
-        return asked(connection -> Calls.setAcl(connection, path, acl, version, by), by);
+        return execute(connection -> Calls.setAcl(connection, path, acl, version, by), by);
     }
 
     /// Reads a state that includes all earlier writes. Retries if the connection is lost.
-    Answer read(String base, List<Op> reads, Deadline by) throws InterruptedException {
+    ZooKeeperReply read(String base, List<Op> reads, Deadline by) throws InterruptedException {
         while (true) {
-            Answer answer =
-                    asked(
+            ZooKeeperReply answer =
+                    execute(
                             connection ->
                                     Calls.read(
                                             connection,
                                             base,
                                             reads,
-                                            dialer.readsInOneRequest(),
+                                            connector.readsInOneRequest(),
                                             by),
                             by);
-            dialer.version().record(answer.results() != null, by.source());
+            connector.version().record(answer.results() != null, by.source());
             if (answer.code() != Code.CONNECTIONLOSS || by.hasPassed() || closed) {
                 return answer;
             }
@@ -207,16 +207,16 @@ final class SharedConnection implements AutoCloseable {
     }
 
     /// Sends a call as soon as there is a connection.
-    private Answer asked(Call call, Deadline by) throws InterruptedException {
+    private ZooKeeperReply execute(Call call, Deadline by) throws InterruptedException {
         while (true) {
             ZooKeeper now = connected(by);
             if (now == null) {
                 return isRejected()
-                        ? Answer.rejected()
-                        : Answer.unsent(dialer.explain(Answer.NO_SERVER));
+                        ? ZooKeeperReply.rejected()
+                        : ZooKeeperReply.unsent(connector.explain(ZooKeeperReply.NO_SERVER));
             }
             long before = answers;
-            Answer answer = call.over(now).withoutSession();
+            ZooKeeperReply answer = call.over(now).withoutSession();
             if (answer.code() == Code.OPERATIONTIMEOUT) {
                 if (answers == before) {
                     replace(now);
@@ -241,17 +241,17 @@ final class SharedConnection implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        renew();
+        resetConnection();
     }
 
     /// Reconnects using the current server list.
-    void move() {
+    void reconnect() {
         if (!closed) {
-            renew();
+            resetConnection();
         }
     }
 
-    private void renew() {
+    private void resetConnection() {
         hints.values().forEach(ChangeHints::connectionChanged);
         try {
             curator.getZookeeperClient().reset();

@@ -25,11 +25,11 @@ record TlsFiles(PemTls pem, @Nullable String keyPassword, boolean verifiesNames)
         Path ca = section.file("cacert");
         boolean verify = section.flagOf(SectionSettings.VERIFY);
         if (!verify && ca == null) {
-            throw section.wrong(
+            throw section.invalidSetting(
                     "verify",
                     "false requires cacert: it disables host name verification, but the certificate chain is still verified");
         }
-        return new TlsFiles(section.tls(true), section.exactly("key_password"), verify);
+        return new TlsFiles(section.tls(true), section.verbatimText("key_password"), verify);
     }
 
     /// Reads the TLS files. If they are renewed later, new connections use the new files.

@@ -17,16 +17,16 @@ import org.apache.zookeeper.OpResult;
 /// Serves all clusters of a namespace over one session.
 ///
 /// @param namespace includes the chroot
-record ZooKeeperConnection(SharedConnection work, Acls acls, String namespace, Context context)
+record ZooKeeperConnection(SharedConnection connection, Acls acls, String namespace, Context context)
         implements DcsConnection {
 
     private static final int NODES_PER_REQUEST = 100;
 
     @Override
     public DistributedConfigStore open(ClusterId cluster) {
-        Layout layout = new Layout(KeyPaths.of(namespace, cluster), acls, true);
+        NodeLayout layout = new NodeLayout(KeyPaths.of(namespace, cluster), acls, true);
         return new KeyValueDcs(
-                new ZooKeeperStore(layout, work, _ -> {}, context.time(), () -> {}),
+                new ZooKeeperStore(layout, connection, _ -> {}, context.time(), () -> {}),
                 null,
                 context.timings().ttl());
     }
@@ -43,7 +43,7 @@ record ZooKeeperConnection(SharedConnection work, Acls acls, String namespace, C
             while (!unread.isEmpty() && parents.size() < NODES_PER_REQUEST) {
                 parents.add(unread.remove());
             }
-            Answer answer = work.read(root, parents.stream().map(Op::getChildren).toList(), by);
+            ZooKeeperReply answer = connection.read(root, parents.stream().map(Op::getChildren).toList(), by);
             List<OpResult> results = Node.results(answer);
             if (results == null) {
                 return answer.isDenial()
@@ -74,6 +74,6 @@ record ZooKeeperConnection(SharedConnection work, Acls acls, String namespace, C
 
     @Override
     public void close() {
-        work.close();
+        connection.close();
     }
 }

@@ -76,10 +76,10 @@ public final class ZooKeeperProvider implements DcsProvider {
         // The chroot is a prefix of our paths, so that it is created like any other parent node.
         KeyPaths rooted = KeyPaths.of(settings.chroot(), paths.base(), null);
         var servers = new AtomicReference<>(settings.servers());
-        SharedConnection work = connection(settings, servers::get, timeout);
+        SharedConnection shared = connection(settings, servers::get, timeout);
         return new ZooKeeperStore(
-                new Layout(rooted, settings.access(), mayBeInUse),
-                work,
+                new NodeLayout(rooted, settings.access(), mayBeInUse),
+                shared,
                 changed -> {
                     ZooKeeperSettings next = ZooKeeperSettings.of(name, changed);
                     if (!next.chroot().equals(settings.chroot())) {
@@ -90,7 +90,7 @@ public final class ZooKeeperProvider implements DcsProvider {
                     servers.set(next.servers());
                 },
                 time,
-                work::close);
+                shared::close);
     }
 
     @Override
@@ -110,7 +110,7 @@ public final class ZooKeeperProvider implements DcsProvider {
             Supplier<List<InetSocketAddress>> servers,
             Duration timeout) {
         return new SharedConnection(
-                new Dialer(servers, settings),
+                new ZooKeeperConnector(servers, settings),
                 new FixedEnsembleProvider(
                         ZooKeeperSettings.connectString(settings.servers()), false),
                 timeout);

@@ -116,7 +116,7 @@ record ZooKeeperSettings(
                             .filter(host -> !host.isEmpty())
                             .toList();
             if (hosts.isEmpty()) {
-                throw section.wrong(
+                throw section.invalidSetting(
                         "hosts", "is missing; specify at least one server as host:port");
             }
             return hosts.stream().map(this::server).toList();
@@ -128,7 +128,7 @@ record ZooKeeperSettings(
             int slash = all.indexOf('/');
             String chroot = slash < 0 ? "" : all.substring(slash);
             if (chroot.contains(",") || !(chroot.isEmpty() || isPath(chroot))) {
-                throw section.wrong(
+                throw section.invalidSetting(
                         "hosts", "'" + all + "' is not of the form host:port,host:port/chroot");
             }
             return chroot;
@@ -155,7 +155,7 @@ record ZooKeeperSettings(
                 }
                 return InetSocketAddress.createUnresolved(host, number);
             } catch (IllegalArgumentException _) {
-                throw section.wrong("hosts", "'" + text + "' is not a valid host:port");
+                throw section.invalidSetting("hosts", "'" + text + "' is not a valid host:port");
             }
         }
 
@@ -188,7 +188,7 @@ record ZooKeeperSettings(
                 String text = String.valueOf(word).strip();
                 Integer bit = PERMISSIONS.get(text.toUpperCase(Locale.ROOT));
                 if (bit == null) {
-                    throw section.wrong(
+                    throw section.invalidSetting(
                             "set_acls." + principal,
                             "'"
                                     + text
@@ -208,7 +208,7 @@ record ZooKeeperSettings(
             return switch (section.at(key)) {
                 case null -> Map.of();
                 case Map<?, ?> _ -> section.settings().section(key).root();
-                default -> throw section.wrong(key, "must be a mapping " + meaning);
+                default -> throw section.invalidSetting(key, "must be a mapping " + meaning);
             };
         }
     }

@@ -35,35 +35,35 @@ final class ZooKeeperStore implements KeyValueStore {
             new DcsCapabilities(
                     true, DcsCapabilities.Expiry.STORE, TTL_MIN, Duration.ofMillis(1), true, false);
 
-    private final Layout layout;
+    private final NodeLayout layout;
     private final Consumer<ConfigDocument> reload;
-    final SharedConnection work;
+    final SharedConnection connection;
     private final LeaseSessions sessions;
     private final Runnable release;
     private final Set<Subscription> watches = ConcurrentHashMap.newKeySet();
-    private final Snapshot snapshot;
-    private final PlainKeys plain;
-    private final OwnedKeys owned;
-    final Protection protection;
+    private final ClusterReader snapshot;
+    private final PersistentKeys plain;
+    private final EphemeralKeys owned;
+    final AclRestriction protection;
     private volatile boolean closed;
 
-    /// @param reload passes the servers of a reloaded section to the [Dialer]
+    /// @param reload passes the servers of a reloaded section to the [ZooKeeperConnector]
     /// @param release called by [#close], to close a connection that no other client shares
     ZooKeeperStore(
-            Layout layout,
-            SharedConnection work,
+            NodeLayout layout,
+            SharedConnection connection,
             Consumer<ConfigDocument> reload,
             TimeSource time,
             Runnable release) {
         this.layout = layout;
         this.reload = reload;
-        this.work = work;
+        this.connection = connection;
         this.release = release;
-        this.sessions = new LeaseSessions(work.dialer(), time);
-        this.snapshot = new Snapshot(layout, work);
-        this.plain = new PlainKeys(layout, work);
-        this.owned = new OwnedKeys(layout, plain);
-        this.protection = new Protection(layout, work, time);
+        this.sessions = new LeaseSessions(connection.connector(), time);
+        this.snapshot = new ClusterReader(layout, connection);
+        this.plain = new PersistentKeys(layout, connection);
+        this.owned = new EphemeralKeys(layout, plain);
+        this.protection = new AclRestriction(layout, connection, time);
     }
 
     @Override
@@ -83,7 +83,7 @@ final class ZooKeeperStore implements KeyValueStore {
 
     @Override
     public List<Finding> problems() {
-        return Stream.concat(snapshot.problems().stream(), work.problems().stream()).toList();
+        return Stream.concat(snapshot.problems().stream(), connection.problems().stream()).toList();
     }
 
     @Override
@@ -138,20 +138,20 @@ final class ZooKeeperStore implements KeyValueStore {
             return new SessionResult.Lost(SESSION_LOST);
         }
         if (ownedKey == null) {
-            return prolonged(own, own.renew(layout.base(), List.of(), by));
+            return toSessionResult(own, own.renew(layout.base(), List.of(), by));
         }
         LeaseSession.Outcome outcome =
                 own.renew(layout.base(), List.of(Op.getData(layout.path(ownedKey))), by);
-        if (!(outcome instanceof LeaseSession.Outcome.Done(Answer answer))) {
+        if (!(outcome instanceof LeaseSession.Outcome.Done(ZooKeeperReply answer))) {
             return new SessionResult.Lost(SESSION_LOST);
         }
         List<OpResult> results = answer.results();
         if (results == null) {
             return new SessionResult.Unknown(answer.problem());
         }
-        Session renewed = LeaseSessions.described(own);
+        Session renewed = LeaseSessions.toSession(own);
         Node node = Node.read(results, 0);
-        return node != null && own.isNamed(node.session())
+        return node != null && own.hasId(node.session())
                 ? new SessionResult.Granted(renewed)
                 : new SessionResult.NotOwner(
                         renewed, "the key is owned by another session or no longer exists");
@@ -165,28 +165,28 @@ final class ZooKeeperStore implements KeyValueStore {
         LeaseSession own = sessions.find(session);
         return own == null
                 ? new SessionResult.Lost(SESSION_LOST)
-                : prolonged(own, own.keep(layout.base(), by));
+                : toSessionResult(own, own.keep(layout.base(), by));
     }
 
-    private SessionResult prolonged(LeaseSession own, LeaseSession.Outcome outcome) {
+    private SessionResult toSessionResult(LeaseSession own, LeaseSession.Outcome outcome) {
         protection.tick();
         return switch (outcome) {
             case LeaseSession.Outcome.Gone _ -> new SessionResult.Lost(SESSION_LOST);
-            case LeaseSession.Outcome.Done(Answer answer) ->
-                    LeaseSession.isSettled(answer)
-                            ? new SessionResult.Granted(LeaseSessions.described(own))
+            case LeaseSession.Outcome.Done(ZooKeeperReply answer) ->
+                    LeaseSession.isFromEnsemble(answer)
+                            ? new SessionResult.Granted(LeaseSessions.toSession(own))
                             : new SessionResult.Unknown(answer.problem());
         };
     }
 
     @Override
-    public boolean looksAfterKeysApart() {
+    public boolean checksOwnerSeparately() {
         return true;
     }
 
     @Override
     public Subscription watch(WakeUps wakeUps) {
-        Subscription watch = work.watch(layout.paths(), wakeUps);
+        Subscription watch = connection.watch(layout.paths(), wakeUps);
         watches.add(watch);
         return () -> {
             watches.remove(watch);

@@ -85,7 +85,7 @@ class ExhibitorTest {
 
     @Test
     @Tag("integration")
-    void the_servers_it_names_are_used_and_followed() throws Exception {
+    void the_listed_servers_are_used_and_changes_are_followed() throws Exception {
         ZooKeeperServer first = server("first");
         ZooKeeperServer second = server("second");
         FakeExhibitor exhibitor = closing(new FakeExhibitor());
@@ -116,7 +116,7 @@ class ExhibitorTest {
     }
 
     @Test
-    void a_server_whose_name_fits_into_no_url_does_not_end_the_asking() throws Exception {
+    void a_server_name_that_is_invalid_in_a_url_does_not_stop_the_polling() throws Exception {
         FakeExhibitor fake = closing(new FakeExhibitor());
         Exhibitor exhibitor =
                 closing(
@@ -139,20 +139,20 @@ class ExhibitorTest {
     }
 
     @Test
-    void only_answers_that_name_servers_count() {
-        assertThat(Exhibitor.listed("{\"servers\":[\"a\",\"b\"],\"port\":2181}"))
+    void responses_without_servers_are_ignored() {
+        assertThat(Exhibitor.parseServers("{\"servers\":[\"a\",\"b\"],\"port\":2181}"))
                 .isEqualTo(
                         List.of(
                                 InetSocketAddress.createUnresolved("a", 2181),
                                 InetSocketAddress.createUnresolved("b", 2181)));
-        assertThat(Exhibitor.listed("{\"servers\":[],\"port\":2181}")).isNull();
-        assertThat(Exhibitor.listed("{\"servers\":[\"a\"],\"port\":0}")).isNull();
-        assertThat(Exhibitor.listed("{\"servers\":[\"a\"]}")).isNull();
-        assertThat(Exhibitor.listed("<html>")).isNull();
+        assertThat(Exhibitor.parseServers("{\"servers\":[],\"port\":2181}")).isNull();
+        assertThat(Exhibitor.parseServers("{\"servers\":[\"a\"],\"port\":0}")).isNull();
+        assertThat(Exhibitor.parseServers("{\"servers\":[\"a\"]}")).isNull();
+        assertThat(Exhibitor.parseServers("<html>")).isNull();
     }
 
     @Test
-    void its_settings_are_looked_at() {
+    void the_settings_are_validated() {
         ExhibitorSettings settings =
                 ExhibitorSettings.of(
                         ConfigDocument.of(Map.of("hosts", List.of("a", "::1"), "port", "8181")));

@@ -111,7 +111,7 @@ class ZooKeeperAccessTest {
     }
 
     @Test
-    void access_lists_keep_out_a_wrong_password_and_none() throws Exception {
+    void acls_reject_a_wrong_or_missing_password() throws Exception {
         ZooKeeperServer server =
                 closing(ZooKeeperServer.single(folder("server"))).start().serving();
         Map<String, @Nullable Object> section = Stores.section(server.port()).root();
@@ -148,7 +148,7 @@ class ZooKeeperAccessTest {
     }
 
     @Test
-    void who_may_not_create_the_folders_of_the_cluster_is_told_so() throws Exception {
+    void a_missing_permission_to_create_parent_nodes_is_reported() throws Exception {
         ZooKeeperServer server =
                 closing(ZooKeeperServer.single(folder("server"))).start().serving();
         ZooKeeper administrator =
@@ -185,7 +185,7 @@ class ZooKeeperAccessTest {
                 "the change of another client is heard",
                 () -> {
                     heard.clear();
-                    other.setData("/service/access/config", Layout.bytes("theirs"), -1);
+                    other.setData("/service/access/config", NodeLayout.bytes("theirs"), -1);
                     return store.range(soon()).toString().contains("theirs")
                             && heard.contains(Hint.CONFIG);
                 });
@@ -201,7 +201,7 @@ class ZooKeeperAccessTest {
     }
 
     @Test
-    void a_login_by_sasl_is_made_where_the_runtime_has_one() throws Exception {
+    void sasl_is_used_when_the_jvm_has_a_login_configuration() throws Exception {
         Path logins = folder("jaas.conf");
         Files.writeString(
                 logins,
@@ -246,7 +246,7 @@ class ZooKeeperAccessTest {
     }
 
     @Test
-    void connections_are_encrypted_and_both_sides_are_looked_at() throws Exception {
+    void tls_verifies_both_server_and_client_certificates() throws Exception {
         Certificates authority = Certificates.authority(folder("ca"));
         Certificates.Signed client = authority.sign("client", "127.0.0.2");
         int port = FreePorts.next();

@@ -53,7 +53,7 @@ class ZooKeeperFaultsTest extends DcsFaultsContract {
     }
 
     @Test
-    void a_write_whose_connection_is_replaced_meanwhile_is_not_called_refused() throws Exception {
+    void a_write_whose_connection_is_replaced_is_not_reported_as_refused() throws Exception {
         ZooKeeperServer server = closing(single(folder()));
         server.start().serving();
         TcpProxy proxy = closing(new TcpProxy(server.port()));
@@ -72,7 +72,7 @@ class ZooKeeperFaultsTest extends DcsFaultsContract {
         Thread writer = Thread.ofPlatform().start(write);
         Eventually.await(
                 "it waits for an answer", () -> writer.getState() == Thread.State.TIMED_WAITING);
-        store.work.move();
+        store.connection.reconnect();
         assertThat(write.get()).isInstanceOf(WriteResult.Unknown.class);
     }
 
@@ -83,10 +83,10 @@ class ZooKeeperFaultsTest extends DcsFaultsContract {
         TcpProxy proxy = closing(new TcpProxy(server.port()));
         ZooKeeperSettings settings =
                 ZooKeeperSettings.of("zookeeper", Stores.section(proxy.port()));
-        Dialer dialer = new Dialer(settings::servers, settings);
+        ZooKeeperConnector dialer = new ZooKeeperConnector(settings::servers, settings);
         Deadline by = within(Duration.ofSeconds(30));
         SessionConnection line =
-                ((Dial.Connected) dialer.dial(0, new byte[0], 20_000, by)).connection();
+                ((ConnectResult.Connected) dialer.connect(0, new byte[0], 20_000, by)).connection();
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
         closing(timer::shutdownNow);
         LeaseSession session = new LeaseSession(dialer, TIME, timer, line, TIME.nanos());
@@ -102,7 +102,7 @@ class ZooKeeperFaultsTest extends DcsFaultsContract {
     }
 
     @Test
-    void a_change_is_told_once_however_often_the_connection_was_lost() throws Exception {
+    void a_change_is_reported_once_after_any_number_of_reconnects() throws Exception {
         ZooKeeperServer server = closing(single(folder()));
         server.start().serving();
         TcpProxy proxy = closing(new TcpProxy(server.port()));
@@ -136,7 +136,7 @@ class ZooKeeperFaultsTest extends DcsFaultsContract {
         Eventually.await("the watch is set", () -> heard.contains(Hint.CONNECTION));
         heard.clear();
 
-        store.work.move();
+        store.connection.reconnect();
 
         Eventually.await(
                 "the connection was given up and the watch is back",
@@ -157,7 +157,7 @@ class ZooKeeperFaultsTest extends DcsFaultsContract {
     }
 
     @Test
-    void a_server_that_grants_less_than_the_one_before_is_believed() throws Exception {
+    void a_shorter_ttl_granted_by_another_server_takes_effect() throws Exception {
         int port = FreePorts.next();
         ZooKeeperServer generous = closing(server(port, ""));
         generous.start().serving();

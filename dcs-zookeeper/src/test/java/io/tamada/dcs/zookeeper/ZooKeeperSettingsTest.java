@@ -48,7 +48,7 @@ class ZooKeeperSettingsTest {
     }
 
     @Test
-    void what_is_no_host_is_told_of() {
+    void an_invalid_host_is_reported() {
         wrong(Map.of(), "hosts: is missing");
         wrong(Map.of("hosts", "a:b"), "hosts: 'a:b' is not a valid host:port");
         wrong(Map.of("hosts", "a:70000"), "hosts: 'a:70000' is not a valid host:port");
@@ -56,7 +56,7 @@ class ZooKeeperSettingsTest {
     }
 
     @Test
-    void access_lists_are_read() {
+    void acls_are_parsed() {
         ZooKeeperSettings settings =
                 of(
                         Map.of(

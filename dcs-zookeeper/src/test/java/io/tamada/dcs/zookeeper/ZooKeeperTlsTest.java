@@ -31,7 +31,7 @@ class ZooKeeperTlsTest extends DcsTlsContract {
 
     /// The key has the form that `openssl ecparam -genkey` writes.
     @Test
-    void aTraditionalEcKeyIsUsedAndNotCopied(@TempDir Path folder) throws Exception {
+    void a_traditional_ec_key_is_used_and_not_copied(@TempDir Path folder) throws Exception {
         Certificates authority = Certificates.authority(folder.resolve("authority"));
         Certificates.Signed own = authority.sign("server", "127.0.0.1");
         Certificates.Signed client = authority.sign("client", "127.0.0.1");

@@ -68,7 +68,7 @@ class AwsCallbackTest {
     }
 
     @Test
-    void tagsTheInstanceAndItsVolumesWithSignedCalls() throws Exception {
+    void tags_the_instance_and_its_volumes_with_signed_calls() throws Exception {
         Result ended = call("on_role_change", "primary", "my cluster");
 
         assertThat(ended).isEqualTo(new Result(0, "", ""));
@@ -95,7 +95,7 @@ class AwsCallbackTest {
     }
 
     @Test
-    void aMemberThatStoppedHasNoRole() throws Exception {
+    void a_member_that_stopped_has_no_role() throws Exception {
         call("--role-tag", "pg", "on_stop", "primary", "demo");
 
         assertThat(HttpDouble.form(ec2.requests().getFirst()))
@@ -103,7 +103,7 @@ class AwsCallbackTest {
     }
 
     @Test
-    void outsideOfAmazonNothingIsTaggedAndNothingFails() throws Exception {
+    void outside_of_amazon_nothing_is_tagged_and_nothing_fails() throws Exception {
         metadata.close();
 
         Result ended = call("on_start", "replica", "demo");
@@ -114,7 +114,7 @@ class AwsCallbackTest {
     }
 
     @Test
-    void aWrongCallIsToldHowToCall() throws Exception {
+    void invalid_arguments_print_the_usage() throws Exception {
         Result ended = call("on_reload", "replica", "demo");
 
         assertThat(ended.code()).isEqualTo(1);
@@ -123,7 +123,7 @@ class AwsCallbackTest {
 
     @Tag("full")
     @Test
-    void motoAcceptsTheSignedCallsOfTheDocumentedPolicy() throws Exception {
+    void moto_accepts_the_signed_calls_of_the_documented_policy() throws Exception {
         Result signed = onMoto("");
         assertThat(signed.out().lines())
                 .as(signed.both())

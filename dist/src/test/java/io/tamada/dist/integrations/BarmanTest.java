@@ -65,7 +65,7 @@ class BarmanTest {
     }
 
     @Test
-    void restoresABackupAndIgnoresWhatAgentsAppend() throws Exception {
+    void restores_a_backup_and_ignores_what_agents_append() throws Exception {
         answers.addAll(
                 List.of(
                         "{\"operation_id\": \"7\"}",
@@ -94,7 +94,7 @@ class BarmanTest {
     }
 
     @Test
-    void aFailedRestoreIsToldFromAnInterfaceThatFails() throws Exception {
+    void a_failed_restore_and_a_failed_api_have_different_exit_codes() throws Exception {
         answers.addAll(List.of("{\"operation_id\": \"7\"}", "{\"status\": \"FAILED\"}"));
         assertThat(call(RECOVER, "--datadir=/data").code()).isEqualTo(1);
 
@@ -105,7 +105,7 @@ class BarmanTest {
     }
 
     @Test
-    void switchesTheConfigurationWhenTheRoleIsTheOneAskedFor() throws Exception {
+    void switches_the_configuration_when_the_role_is_the_one_asked_for() throws Exception {
         answers.addAll(List.of("{\"operation_id\": \"8\"}", "{\"status\": \"DONE\"}"));
 
         assertThat(
@@ -134,7 +134,7 @@ class BarmanTest {
     }
 
     @Test
-    void aWrongCallIsNoCallOfTheInterface() throws Exception {
+    void invalid_arguments_cause_no_api_request() throws Exception {
         assertThat(
                         call(
                                 SWITCH,

@@ -49,12 +49,12 @@ class MonitoringTest {
 
     @Test
     @Tag("integration")
-    void thePrometheusRulesAlertWhenTheyShould() throws Exception {
+    void the_prometheus_rules_alert_when_they_should() throws Exception {
         promtool("test", "rules", Integrations.DIRECTORY.resolve("prometheus/alerts.test.yml"));
     }
 
     @Test
-    void everyAlertLinksToItsSectionOfTheManualAndGivesTheSameAdvice() throws IOException {
+    void every_alert_links_to_its_section_of_the_manual_and_gives_the_same_advice() throws IOException {
         String rules = Files.readString(Integrations.DIRECTORY.resolve("prometheus/alerts.yml"));
         String manual = Files.readString(Path.of("../docs/reference/alerts.md"));
         Map<String, String> given = new TreeMap<>();
@@ -74,7 +74,7 @@ class MonitoringTest {
 
     @Test
     @Tag("integration")
-    void prometheusTakesItsTargets() throws Exception {
+    void prometheus_accepts_the_scrape_configuration() throws Exception {
         String jobs = Files.readString(Integrations.DIRECTORY.resolve("prometheus/scrape.yml"));
         promtool(
                 "check",
@@ -84,7 +84,7 @@ class MonitoringTest {
 
     @Test
     @Tag("integration")
-    void everyPanelOfTheDashboardAsksWhatPrometheusUnderstands() throws Exception {
+    void every_dashboard_panel_has_a_valid_prometheus_query() throws Exception {
         Object dashboard =
                 Json.parseObject(
                         Files.readString(Integrations.DIRECTORY.resolve("grafana/dashboard.json")));
@@ -109,7 +109,7 @@ class MonitoringTest {
 
     @Test
     @Tag("integration")
-    void keepalivedUnderstandsItsConfiguration() throws Exception {
+    void keepalived_understands_its_configuration() throws Exception {
         String keepalived = Programs.unpacked("keepalived", "bin/keepalived").toString();
 
         Result ended =
@@ -122,7 +122,7 @@ class MonitoringTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"prometheus/alerts.yml", "grafana/dashboard.json"})
-    void everyMetricIsOneThatMembersHave(String file) throws IOException {
+    void every_metric_in_use_is_exported_by_the_members(String file) throws IOException {
         String page =
                 Files.readString(
                         Path.of(

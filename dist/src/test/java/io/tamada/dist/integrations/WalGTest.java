@@ -86,7 +86,7 @@ class WalGTest {
     }
 
     @Test
-    void anInterruptedFetchADeltaALongListAndMissingMetadataAreNoObstacles() throws Exception {
+    void an_interrupted_fetch_a_delta_a_long_list_and_missing_metadata_are_no_obstacles() throws Exception {
         String entry =
                 "{'backup_name': 'base_%s', 'time': '2026-0%d-01T00:00:00Z', 'wal_file_name': '000000010000000000000001'%s}"
                         .replace('\'', '"');
@@ -111,7 +111,7 @@ class WalGTest {
 
     /// WAL-E lists in Python's `excel-tab` format, and takes its options before the command.
     @Test
-    void patronisCommandUsesWalEWhereThatIsInstalled() throws Exception {
+    void patronis_command_uses_wal_e_where_that_is_installed() throws Exception {
         walG(backup("16777216", 1L << 40));
         Files.writeString(
                 folder.resolve("table"),
@@ -174,7 +174,7 @@ class WalGTest {
     }
 
     @Test
-    void takesTheBackupThatIsNearEnoughAndLeavesOneThatIsNot() throws Exception {
+    void a_backup_is_restored_only_if_it_is_recent_enough() throws Exception {
         walG(backup("16777216", 1L << 40));
         assertThat(restore("replica", "--connstring=" + connection).code()).isZero();
         assertThat(folder.resolve("replica/restored")).hasContent("LATEST with s3://place");
@@ -188,7 +188,7 @@ class WalGTest {
     }
 
     @Test
-    void withoutAPrimaryTheBackupIsTakenWhenThatIsAllowed() throws Exception {
+    void without_a_primary_the_backup_is_restored_if_that_is_allowed() throws Exception {
         walG(backup("16777216", 1000));
         String nobody = "--connstring=host=" + folder + " port=1 dbname=postgres";
 
@@ -198,7 +198,7 @@ class WalGTest {
     }
 
     @Test
-    void aWrongCallTouchesNothingAndNeedNotBeTriedAgain() throws Exception {
+    void invalid_arguments_change_nothing_and_are_not_retried() throws Exception {
         assertThat(restore("replica"))
                 .isEqualTo(new Result(2, "", "tamada-wal-g: wal-g is not in PATH\n"));
         walG(backup("16777216", 1000));
@@ -209,7 +209,7 @@ class WalGTest {
     }
 
     @Test
-    void whatFailsIsTriedAgainLaterAndWhatIsMissingIsNot() throws Exception {
+    void a_failure_is_retried_but_a_missing_backup_is_not() throws Exception {
         walG("");
         assertThat(restore("replica", "--connstring=" + connection).code()).isEqualTo(1);
         walG("[]");

@@ -85,7 +85,7 @@ public interface DcsProvider {
     ///
     /// @throws IllegalArgumentException as for [#open]
     default DcsConnection connect(DcsConnection.Context context) {
-        return new SeparateClients(this, context);
+        return new DefaultDcsConnection(this, context);
     }
 
     /// The input for opening a DCS client.

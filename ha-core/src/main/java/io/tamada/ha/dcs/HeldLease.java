@@ -11,17 +11,17 @@ public final class HeldLease {
 
     private final LeaseKeeper keeper;
     private final LeaseGrant grant;
-    private final long edgeNanos;
+    private final long expiryNanos;
     private final long tenure;
 
     /// Creates a lease. Only the engine may call this.
     ///
     /// @hidden
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
-    public HeldLease(LeaseKeeper keeper, LeaseGrant grant, long edgeNanos, long tenure) {
+    public HeldLease(LeaseKeeper keeper, LeaseGrant grant, long expiryNanos, long tenure) {
         this.keeper = keeper;
         this.grant = grant;
-        this.edgeNanos = edgeNanos;
+        this.expiryNanos = expiryNanos;
         this.tenure = tenure;
     }
 
@@ -31,13 +31,13 @@ public final class HeldLease {
 
     /// Returns the lease expiry on the monotonic clock, as of the creation of this object. From
     /// then on the DCS may grant the lease to another member, so PostgreSQL must not accept writes.
-    public long edgeNanos() {
-        return edgeNanos;
+    public long expiryNanos() {
+        return expiryNanos;
     }
 
     /// Returns the time from the given clock reading to lease expiry; negative after expiry.
     public Duration remainingAt(long nowNanos) {
-        return Duration.ofNanos(edgeNanos - nowNanos);
+        return Duration.ofNanos(expiryNanos - nowNanos);
     }
 
     /// Whether the lease has been held without a break, including later renewals. Long operations
@@ -48,6 +48,6 @@ public final class HeldLease {
 
     @Override
     public String toString() {
-        return "HeldLease[" + grant.holder() + " until " + edgeNanos + "]";
+        return "HeldLease[" + grant.holder() + " until " + expiryNanos + "]";
     }
 }

@@ -51,13 +51,13 @@ public record StoreSetting(
     /// Creates an optional setting without a default. Its environment variable is derived from its
     /// name.
     public static StoreSetting of(String name, Kind kind, String doc) {
-        return new StoreSetting(name, kind, List.of(), null, false, false, false, plain(name), doc);
+        return new StoreSetting(name, kind, List.of(), null, false, false, false, defaultVariable(name), doc);
     }
 
     /// Creates an optional setting that takes one of the given words.
     public static StoreSetting choice(String name, List<String> words, String doc) {
         return new StoreSetting(
-                name, Kind.CHOICE, words, null, false, false, false, plain(name), doc);
+                name, Kind.CHOICE, words, null, false, false, false, defaultVariable(name), doc);
     }
 
     public StoreSetting or(String value) {
@@ -79,7 +79,7 @@ public record StoreSetting(
         return new StoreSetting(name, kind, words, standard, required, secret, true, variable, doc);
     }
 
-    private static String plain(String name) {
+    private static String defaultVariable(String name) {
         return name.replace('.', '_').toUpperCase(Locale.ROOT);
     }
 }

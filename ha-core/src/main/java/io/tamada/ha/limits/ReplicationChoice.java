@@ -12,15 +12,15 @@ public final class ReplicationChoice {
 
     /// Whether a dynamic configuration chooses its replication explicitly: it sets `synchronous_mode`,
     /// `maximum_lag_on_failover` or `synchronous_standby_names`.
-    public static boolean isMadeIn(ConfigDocument dynamic) {
-        return namesMode(dynamic)
+    public static boolean isExplicitIn(ConfigDocument dynamic) {
+        return setsSynchronousMode(dynamic)
                 || dynamic.at(DynamicKeys.MAXIMUM_LAG_ON_FAILOVER.name()) != null
-                || namesStandbys(dynamic);
+                || setsStandbyNames(dynamic);
     }
 
     /// Whether a dynamic or local configuration sets `synchronous_standby_names`, which a
     /// synchronous mode would replace.
-    public static boolean namesStandbys(ConfigDocument layer) {
+    public static boolean setsStandbyNames(ConfigDocument layer) {
         return layer.at("postgresql", "parameters", "synchronous_standby_names")
                         instanceof String names
                 && !names.isBlank();
@@ -29,8 +29,8 @@ public final class ReplicationChoice {
     /// Returns the replacement for the whole configuration. If it does not set `synchronous_mode`, the current
     /// synchronous mode and its settings are carried over. Refusing it instead would break the programs that repeatedly
     /// apply their `bootstrap.dcs`.
-    public static ConfigDocument kept(ConfigDocument before, ConfigDocument replacement) {
-        if (!hasSynchronousMode(before) || namesMode(replacement)) {
+    public static ConfigDocument withCurrentMode(ConfigDocument before, ConfigDocument replacement) {
+        if (!hasSynchronousMode(before) || setsSynchronousMode(replacement)) {
             return replacement;
         }
         ConfigDocument kept = replacement;
@@ -45,7 +45,7 @@ public final class ReplicationChoice {
     /// Whether commits wait for a standby, unless a session decides otherwise.
     public static boolean isSynchronous(ConfigDocument dynamic) {
         Object commit = dynamic.at("postgresql", "parameters", "synchronous_commit");
-        return (hasSynchronousMode(dynamic) || namesStandbys(dynamic))
+        return (hasSynchronousMode(dynamic) || setsStandbyNames(dynamic))
                 && !String.valueOf(commit).matches("(?i)local|off|false|no|0");
     }
 
@@ -55,7 +55,7 @@ public final class ReplicationChoice {
                 instanceof ReplicationMode.Asynchronous);
     }
 
-    private static boolean namesMode(ConfigDocument dynamic) {
+    private static boolean setsSynchronousMode(ConfigDocument dynamic) {
         return dynamic.at(DynamicKeys.SYNCHRONOUS_MODE.name()) != null;
     }
 }

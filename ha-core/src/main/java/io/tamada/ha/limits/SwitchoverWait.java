@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class SwitchoverWait {
 
     /// How long Tamada's clients wait for the outcome, unless their caller sets a shorter timeout.
-    public static final Duration OUTCOME = Duration.ofMinutes(15);
+    public static final Duration OUTCOME_TIMEOUT = Duration.ofMinutes(15);
 
     private SwitchoverWait() {}
 

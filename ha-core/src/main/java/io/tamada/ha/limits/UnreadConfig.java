@@ -36,7 +36,7 @@ public final class UnreadConfig {
 
     /// Returns the last configuration, updated with the settings that could be read. This never ends maintenance mode,
     /// because the cluster would resume with settings that may be outdated.
-    public static ConfigDocument onto(ConfigDocument last, ConfigDocument unread) {
+    public static ConfigDocument applyTo(ConfigDocument last, ConfigDocument unread) {
         ConfigDocument result = last;
         for (String name : unread.root().keySet()) {
             Object value = unread.at(name);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record FailsafeList(Map<MemberName, String> members, @Nullable Duration promise) {
 
     /// The smallest cluster in which a majority is fewer than all members.
-    public static final int MAJORITY_OF = 3;
+    public static final int MIN_MEMBERS_FOR_MAJORITY = 3;
 
     public static final FailsafeList EMPTY = new FailsafeList(Map.of(), null);
 

@@ -86,7 +86,7 @@ public sealed interface LocalPostgres {
 
         /// Whether the server is still replaying the WAL it had at startup. The end of that WAL is
         /// not known until replay reaches it.
-        public boolean isReplayingOwn() {
+        public boolean isReplayingLocalWal() {
             return received.isZero();
         }
     }

@@ -109,7 +109,7 @@ public record MemberStatus(
 
     /// Whether Tamada has taken this standby out of read balancing because it does not follow the leader. The
     /// `noloadbalance` tag alone does not show that, because the user may have set it on a healthy standby.
-    public boolean isWithheld() {
+    public boolean isExcludedFromReads() {
         return tags.noLoadBalance()
                 && software() != null
                 && role.equals(MemberRole.REPLICA.text())

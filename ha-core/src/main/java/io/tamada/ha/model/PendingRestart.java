@@ -33,7 +33,7 @@ public record PendingRestart(Map<String, Change> reasons) {
     }
 
     /// Whether there is a change of any other kind, for which the standbys should restart before the primary.
-    public boolean beginsWithStandbys() {
+    public boolean needsStandbysFirst() {
         return reasons.keySet().stream()
                 .anyMatch(name -> !isSharedLimit(name) || increase(name) > 0);
     }

@@ -77,7 +77,7 @@ public record Tags(Map<String, Object> all) {
     }
 
     /// Returns these tags with the member excluded from synchronous replication.
-    public Tags withoutSyncDuty() {
+    public Tags withNoSync() {
         Map<String, Object> changed = new LinkedHashMap<>(all);
         changed.put("nosync", true);
         changed.put("sync_priority", 0);

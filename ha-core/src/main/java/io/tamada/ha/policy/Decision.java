@@ -23,7 +23,7 @@ public sealed interface Decision {
     /// Whether this decision may be based on cached DCS state. That is allowed if it changes
     /// nothing, keeps the watchdog armed, publishes positions, or maintains slots without dropping
     /// any.
-    default boolean suitsRecentView() {
+    default boolean allowsCachedView() {
         return switch (this) {
             case Hold _ -> true;
             case Guard(_, boolean on) -> on;

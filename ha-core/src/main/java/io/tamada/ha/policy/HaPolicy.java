@@ -6,11 +6,11 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.ScheduledRestart;
 import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.questions.Situation;
-import io.tamada.ha.policy.questions.Waits;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.WaitAlarms;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.rules.agent.CommonRules;
-import io.tamada.ha.policy.rules.agent.LeavingRules;
+import io.tamada.ha.policy.rules.agent.AgentShutdownRules;
 import io.tamada.ha.policy.rules.agent.RequestRules;
 import io.tamada.ha.policy.rules.agent.RoutineWork;
 import io.tamada.ha.policy.rules.agent.TaskRules;
@@ -46,29 +46,29 @@ public final class HaPolicy {
     public Step decide(Observation seen) {
         DecisionContext d = new DecisionContext(seen);
         PolicyStateUpdater.update(d);
-        Decision upgrade = UpgradeRules.instead(d);
+        Decision upgrade = UpgradeRules.decideWhileSuspended(d);
         if (upgrade != null) {
-            return d.step(upgrade instanceof Decision.Hold hold ? shortened(d, hold) : upgrade);
+            return d.step(upgrade instanceof Decision.Hold hold ? shortenWait(d, hold) : upgrade);
         }
         Situation situation = Situation.of(seen);
         Decision decision = unlessPaused(d, decide(d, situation));
         if (!(decision instanceof Decision.Hold hold)) {
             return d.step(decision);
         }
-        Decision routine = RoutineWork.during(d, situation, hold);
+        Decision routine = RoutineWork.whileWaiting(d, situation, hold);
         if (routine != null) {
             return d.step(unlessPaused(d, routine));
         }
-        Decision beside = UpgradeRules.beside(d, hold);
-        if (!(beside instanceof Decision.Hold sooner)) {
-            return d.step(beside);
+        Decision upgradeDecision = UpgradeRules.decideInBackground(d, hold);
+        if (!(upgradeDecision instanceof Decision.Hold upgradeWait)) {
+            return d.step(upgradeDecision);
         }
-        d.memory.waits = d.memory.waits.waits(seen, Waits.isWait(d, hold.rule()));
-        Finding lacking = Problems.ofMissingWal(seen, d.memory.standby.clonedForWalNanos());
-        if (lacking != null) {
-            d.alarm(lacking);
+        d.memory.waits = d.memory.waits.waits(seen, WaitAlarms.isWait(d, hold.rule()));
+        Finding missingWalAlarm = LocalProblems.ofMissingWal(seen, d.memory.standby.clonedForWalNanos());
+        if (missingWalAlarm != null) {
+            d.alarm(missingWalAlarm);
         }
-        return d.step(shortened(d, sooner));
+        return d.step(shortenWait(d, upgradeWait));
     }
 
     private static Decision decide(DecisionContext d, Situation situation) {
@@ -78,8 +78,8 @@ public final class HaPolicy {
         }
         LocalPostgres postgres = d.seen.postgres();
         return switch (situation) {
-            case Situation.Leaving(var view) -> new LeavingRules(d, view).decide();
-            case Situation.StoreSilent(String problem) -> new OutageRules(d, problem).decide();
+            case Situation.Leaving(var view) -> new AgentShutdownRules(d, view).decide();
+            case Situation.DcsUnreachable(String problem) -> new OutageRules(d, problem).decide();
             case Situation.Busy(var view, var task, var elapsed) ->
                     d.first(
                             new LeaseRules(d, view)::decide,
@@ -137,9 +137,9 @@ public final class HaPolicy {
 
     /// Shortens a wait so that the member can act before its lease or failsafe consent expires, and
     /// before a scheduled action.
-    private static Decision.Hold shortened(DecisionContext d, Decision.Hold hold) {
+    private static Decision.Hold shortenWait(DecisionContext d, Decision.Hold hold) {
         Duration atMost = hold.atMost();
-        Duration left = d.entitledFor();
+        Duration left = d.writeTimeLeft();
         if (!d.authority().isNone() && d.seen.isWritable()) {
             atMost = Durations.shorter(atMost, left.minus(LeaseMargins.stop(d.effectiveTtl())));
             // A loop_wait that is valid for the ttl may leave no time to request failsafe consent once the watchdog's
@@ -148,18 +148,18 @@ public final class HaPolicy {
                 atMost = Durations.shorter(atMost, d.effectiveTtl().dividedBy(3));
             }
         }
-        Instant planned = planned(d);
+        Instant planned = nextScheduledTime(d);
         if (planned != null && planned.isAfter(d.seen.wall())) {
             atMost = Durations.shorter(atMost, Duration.between(d.seen.wall(), planned));
         }
         return atMost.equals(hold.atMost())
                 ? hold
                 : new Decision.Hold(
-                        hold.rule(), atMost.compareTo(SHORTEST) < 0 ? SHORTEST : atMost);
+                        hold.rule(), atMost.compareTo(MIN_WAIT) < 0 ? MIN_WAIT : atMost);
     }
 
     /// Returns the time of the next scheduled restart or switchover.
-    private static @Nullable Instant planned(DecisionContext d) {
+    private static @Nullable Instant nextScheduledTime(DecisionContext d) {
         if (d.paused()) {
             return null;
         }
@@ -176,7 +176,7 @@ public final class HaPolicy {
         return first;
     }
 
-    private static final Duration SHORTEST = Duration.ofMillis(50);
+    private static final Duration MIN_WAIT = Duration.ofMillis(50);
 
     private static Decision unlessPaused(DecisionContext d, Decision decision) {
         boolean acts =

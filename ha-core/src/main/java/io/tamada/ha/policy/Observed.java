@@ -116,12 +116,12 @@ public interface Observed {
     }
 
     /// Returns the failsafe consent that this member has given, unless it has expired.
-    default @Nullable FailsafePromise bindingPromise() {
+    default @Nullable FailsafePromise unexpiredConsent() {
         FailsafePromise ping = ping();
         return ping != null && ping.untilNanos() - now() > 0 ? ping : null;
     }
 
-    default boolean runs(Class<? extends PostgresTask> kind) {
+    default boolean isTaskRunning(Class<? extends PostgresTask> kind) {
         return task() instanceof TaskView.Running running && kind.isInstance(running.task());
     }
 
@@ -141,7 +141,7 @@ public interface Observed {
         return settings().paused();
     }
 
-    default boolean anotherLeads(ClusterView view) {
+    default boolean anotherMemberLeads(ClusterView view) {
         return !view.isLeaderless() && !name().equals(view.leaderName());
     }
 
@@ -172,7 +172,7 @@ public interface Observed {
     }
 
     /// Whether the rule fired in this HA cycle and the DCS applied its write.
-    default boolean applied(Rule rule) {
+    default boolean wasApplied(Rule rule) {
         return evidence().outcomes().get(rule) instanceof Outcome.OfWrite(WriteResult.Applied _);
     }
 
@@ -181,13 +181,13 @@ public interface Observed {
     }
 
     /// Whether the rule has not fired in this HA cycle.
-    default boolean notYet(Rule rule) {
+    default boolean hasNotFired(Rule rule) {
         return !evidence().has(rule);
     }
 
     /// Returns the time at which a condition began to hold; null if it does not hold. `before` is the result of the
     /// previous call.
-    default @Nullable Long since(@Nullable Long before, boolean holds) {
+    default @Nullable Long holdsSince(@Nullable Long before, boolean holds) {
         return holds ? Objects.requireNonNullElse(before, now()) : null;
     }
 

@@ -25,7 +25,7 @@ final class PolicyStateUpdater {
             m.start = m.start.beginCycle(seen);
             m.standby =
                     m.standby.beginCycle(
-                            seen, CopiedData.target(seen), ReadFitness.next(seen, m.standby));
+                            seen, CopiedData.catchUpPosition(seen), ReadFitness.next(seen, m.standby));
             m.election = m.election.beginCycle(seen);
             m.lease = m.lease.beginCycle(seen);
         }
@@ -43,7 +43,7 @@ final class PolicyStateUpdater {
             m.replication =
                     m.replication.update(
                             seen,
-                            ApplicationNameConflicts.remembered(
+                            ApplicationNameConflicts.updatedMemory(
                                     seen, view, m.replication.senders()));
         }
         m.agent = m.agent.update(seen);

@@ -359,7 +359,7 @@ public enum Rule {
         }
     }
 
-    private final @Nullable Topic begins;
+    private final @Nullable Topic startsTopic;
     private final String label = name().toLowerCase(Locale.ROOT);
     private final String sentence;
 
@@ -371,15 +371,15 @@ public enum Rule {
         this(null, sentence);
     }
 
-    Rule(@Nullable Topic begins, String sentence) {
-        this.begins = begins;
+    Rule(@Nullable Topic startsTopic, String sentence) {
+        this.startsTopic = startsTopic;
         this.sentence = sentence;
     }
 
     public Topic topic() {
         Topic section = Topic.THE_LEASE;
         for (Rule rule : EnumSet.range(LEASE_GONE, this)) {
-            section = Objects.requireNonNullElse(rule.begins, section);
+            section = Objects.requireNonNullElse(rule.startsTopic, section);
         }
         return section;
     }
@@ -393,11 +393,11 @@ public enum Rule {
     public String sentence(MemberName me, Object... details) {
         String text = sentence.replace("{me}", me.value());
         for (Object detail : details) {
-            int gap = text.indexOf("%s");
-            if (gap < 0) {
+            int placeholder = text.indexOf("%s");
+            if (placeholder < 0) {
                 break;
             }
-            text = text.substring(0, gap) + detail + text.substring(gap + 2);
+            text = text.substring(0, placeholder) + detail + text.substring(placeholder + 2);
         }
         return text;
     }

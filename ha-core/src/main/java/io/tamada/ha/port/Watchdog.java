@@ -16,7 +16,7 @@ public interface Watchdog extends AutoCloseable {
     /// Sets the monotonic time from which PostgreSQL must not accept writes. Called when the lease
     /// is granted or renewed, or failsafe consent is obtained. May be called from several threads,
     /// and before the watchdog is armed.
-    void keepAlive(long edgeNanos);
+    void keepAlive(long expiryNanos);
 
     /// Returns how long before a lease of this duration expires in the DCS this watchdog must have fired. The engine
     /// treats the lease and failsafe consent as ending that much earlier, also in [#keepAlive], so that it stops the
@@ -28,7 +28,7 @@ public interface Watchdog extends AutoCloseable {
     /// Called in every HA cycle in which fencing is needed. A watchdog that counts down from its
     /// last keepalive, such as a device, restarts its timer up to the known lease expiry. The lease
     /// remains valid even if the DCS is unreachable.
-    default void engineTurns() {}
+    default void onCycle() {}
 
     /// Returns until when a watchdog armed by a previous agent lets the server run.
     ///
@@ -69,9 +69,9 @@ public interface Watchdog extends AutoCloseable {
             }
 
             @Override
-            public void keepAlive(long edgeNanos) {
-                first.keepAlive(edgeNanos);
-                second.keepAlive(edgeNanos);
+            public void keepAlive(long expiryNanos) {
+                first.keepAlive(expiryNanos);
+                second.keepAlive(expiryNanos);
             }
 
             @Override
@@ -80,9 +80,9 @@ public interface Watchdog extends AutoCloseable {
             }
 
             @Override
-            public void engineTurns() {
-                first.engineTurns();
-                second.engineTurns();
+            public void onCycle() {
+                first.onCycle();
+                second.onCycle();
             }
 
             @Override
@@ -131,7 +131,7 @@ public interface Watchdog extends AutoCloseable {
                 }
 
                 @Override
-                public void keepAlive(long edgeNanos) {}
+                public void keepAlive(long expiryNanos) {}
 
                 @Override
                 public void disable() {}

@@ -36,9 +36,9 @@ public final class Reconciler {
     }
 
     /// Attempts to remove a difference.
-    public interface Order {
+    public interface Correction {
         /// Returns the error; null if the correction was accepted.
-        @Nullable String give() throws Exception;
+        @Nullable String apply() throws Exception;
     }
 
     private record Difference(
@@ -66,7 +66,7 @@ public final class Reconciler {
     /// exception from either step counts as a failed attempt.
     ///
     /// @return whether the subject was observed to be as wanted
-    public boolean reconcile(String subject, Comparison comparison, Order order)
+    public boolean reconcile(String subject, Comparison comparison, Correction correction)
             throws InterruptedException {
         try {
             if (observed(subject, comparison.difference())) {
@@ -75,7 +75,7 @@ public final class Reconciler {
             if (!isDue(subject)) {
                 return false;
             }
-            String error = order.give();
+            String error = correction.apply();
             // A correction whose response was lost may have taken effect.
             if (observed(subject, comparison.difference())) {
                 return true;
@@ -136,7 +136,7 @@ public final class Reconciler {
     }
 
     /// Whether the subject has differed for longer than the grace period.
-    public synchronized boolean lasts(String subject) {
+    public synchronized boolean isOverdue(String subject) {
         Difference difference = differences.get(subject);
         return difference != null && difference.graceEnds().hasPassed();
     }

@@ -8,11 +8,11 @@ import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.TaskView;
-import io.tamada.ha.policy.questions.Waits;
-import io.tamada.ha.policy.questions.recovery.Connections;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.WaitAlarms;
+import io.tamada.ha.policy.questions.recovery.ConnectionFailures;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.questions.recovery.TimelineGaps;
-import io.tamada.ha.policy.questions.standby.StarvedStandby;
+import io.tamada.ha.policy.questions.standby.StandbyWithoutWal;
 import io.tamada.ha.policy.state.AbandonedWal;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class Alarms {
 
     /// How long a failed reinitialization is reported. The member may work correctly without it.
-    private static final Duration FAILED_COPY = Duration.ofHours(1);
+    private static final Duration FAILED_COPY_REPORT_TIME = Duration.ofHours(1);
 
     /// The maximum number of alarms with one code. The component that reports them logs all of them.
     private static final int SAME_CODE_MAX = 10;
@@ -43,7 +43,7 @@ final class Alarms {
     private static final int TEXTS_MAX = 3;
 
     /// The minimum interval for logging the same alarm, which may recur with each retry.
-    private static final Duration LOG_AGAIN = Duration.ofMinutes(1);
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
     private static final Pattern NUMBERS = Pattern.compile("\\b\\d+\\b");
 
@@ -52,15 +52,15 @@ final class Alarms {
 
     private final System.Logger log;
     private final String cluster;
-    private final Urgency urgency = new Urgency();
+    private final GracePeriods gracePeriods = new GracePeriods();
     private @Nullable FailedCopy failedCopy;
     private Map<AlarmCode, Instant> since = Map.of();
     private Set<String> notes = Set.of();
     private String logged = "";
     private long loggedNanos;
 
-    /// @param asked whether the copy was a reinitialization of existing data
-    private record FailedCopy(String problem, boolean asked, long atNanos) {}
+    /// @param isReinitialize whether the copy was a reinitialization of existing data
+    private record FailedCopy(String problem, boolean isReinitialize, long atNanos) {}
 
     Alarms(System.Logger log, String scope) {
         this.cluster = Matcher.quoteReplacement(Values.shellWord(scope));
@@ -72,11 +72,11 @@ final class Alarms {
     }
 
     void taskEnded(TaskView.Ended ended, long now) {
-        boolean asked = ended.task() instanceof PostgresTask.Reinitialize;
-        if (asked || ended.task() instanceof PostgresTask.Clone) {
+        boolean isReinitialize = ended.task() instanceof PostgresTask.Reinitialize;
+        if (isReinitialize || ended.task() instanceof PostgresTask.Clone) {
             failedCopy =
                     ended.result() instanceof TaskResult.Failed(String problem, _)
-                            ? new FailedCopy(problem, asked, now)
+                            ? new FailedCopy(problem, isReinitialize, now)
                             : null;
         }
     }
@@ -87,17 +87,17 @@ final class Alarms {
     List<Alarm> of(Observation seen, Step step, LocalPostgres postgres, List<Finding> reported) {
         List<Finding> all = new ArrayList<>();
         add(all, ofFailedCopy(seen, postgres));
-        all.addAll(Problems.of(seen, step.memory()));
-        add(all, Connections.problem(seen));
+        all.addAll(LocalProblems.of(seen, step.memory()));
+        add(all, ConnectionFailures.problem(seen));
         boolean explained = !all.isEmpty();
         reported.forEach(problem -> add(all, problem));
-        Finding wait = explained ? null : Waits.problem(seen, step);
+        Finding wait = explained ? null : WaitAlarms.problem(seen, step);
         add(all, wait);
-        add(all, StarvedStandby.problem(seen, step.memory()));
+        add(all, StandbyWithoutWal.problem(seen, step.memory()));
         add(all, TimelineGaps.problem(seen));
         add(all, AbandonedWal.problem(seen, step.memory().election().abandoned()));
         List<Alarm> alarms = new ArrayList<>();
-        List<Finding> judged = urgency.judge(seen, all, wait);
+        List<Finding> judged = gracePeriods.apply(seen, all, wait);
         Map<AlarmCode, Instant> before = since;
         since = new HashMap<>();
         for (Finding problem : judged) {
@@ -109,7 +109,7 @@ final class Alarms {
                             problem.code().id(),
                             problem.severity(),
                             began,
-                            Abridged.text(problem.message()),
+                            TextLimit.abbreviate(problem.message()),
                             CLUSTER.matcher(problem.remedy()).replaceAll("$1 " + cluster));
             alarms.add(isStandby(seen) ? alarm.onStandby() : alarm);
         }
@@ -120,7 +120,7 @@ final class Alarms {
 
     /// A former primary that may still accept writes puts data at risk, so it is not treated as a standby.
     private static boolean isStandby(Observation seen) {
-        return seen.anotherLeads(seen.viewOrEmpty()) && !seen.postgres().mayAcceptWrites();
+        return seen.anotherMemberLeads(seen.viewOrEmpty()) && !seen.postgres().mayAcceptWrites();
     }
 
     /// Logs a note once, and without its remedy, because nobody needs to act.
@@ -141,9 +141,9 @@ final class Alarms {
             return;
         }
         String key = withoutNumbers(text);
-        if (!key.equals(logged) || seen.now() - loggedNanos >= LOG_AGAIN.toNanos()) {
+        if (!key.equals(logged) || seen.now() - loggedNanos >= LOG_INTERVAL.toNanos()) {
             if (alarms.stream().anyMatch(alarm -> !alarm.isNote() && isDcsOutage(alarm))) {
-                log.log(System.Logger.Level.ERROR, CompatibleLog.DCS_FAILS);
+                log.log(System.Logger.Level.ERROR, PatroniLogLines.DCS_FAILS);
             }
             log.log(System.Logger.Level.WARNING, "ALARM: " + text);
             logged = key;
@@ -192,9 +192,9 @@ final class Alarms {
             return null;
         }
         if (postgres instanceof LocalPostgres.NoData) {
-            return Problems.ofMissingCopy(failed.problem());
+            return LocalProblems.ofMissingCopy(failed.problem());
         }
-        boolean recent = seen.now() - failed.atNanos() < FAILED_COPY.toNanos();
-        return failed.asked() && recent ? Problems.ofFailedCopy(seen, failed.problem()) : null;
+        boolean recent = seen.now() - failed.atNanos() < FAILED_COPY_REPORT_TIME.toNanos();
+        return failed.isReinitialize() && recent ? LocalProblems.ofFailedCopy(seen, failed.problem()) : null;
     }
 }

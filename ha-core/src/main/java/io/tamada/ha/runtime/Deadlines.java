@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// deadline extends past the time at which PostgreSQL must be stopped.
 final class Deadlines {
 
-    private static final Duration SHORTEST = Duration.ofMillis(200);
-    private static final Duration PROBE = Duration.ofSeconds(2);
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(200);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration STORE = Duration.ofSeconds(5);
+    private static final Duration DCS_TIMEOUT = Duration.ofSeconds(5);
 
     private final TimeSource time;
     private final Supplier<@Nullable Long> expiry;
@@ -33,31 +33,31 @@ final class Deadlines {
     /// failsafe consent, so the deadline reserves their timeout or half of the remaining time,
     /// whichever is less.
     Deadline store(ClusterSettings settings) {
-        Duration most = LeaseMargins.callTimeout(settings.timings(), STORE);
-        Duration left = left(settings);
+        Duration most = LeaseMargins.callTimeout(settings.timings(), DCS_TIMEOUT);
+        Duration left = timeUntilStop(settings);
         if (left == null) {
             return Deadline.after(time, most);
         }
         Duration half = Duration.ofNanos(left.toNanos() / 2);
         Duration own = left.minus(LeaseMargins.peerTimeout(settings.timings()));
-        return Deadline.after(time, most).within(atLeast(SHORTEST, atLeast(half, own)));
+        return Deadline.after(time, most).within(atLeast(MIN_TIMEOUT, atLeast(half, own)));
     }
 
     /// Returns the deadline for acquiring the lease, which takes several requests. It allows extra time, because an
     /// attempt that times out may still renew the leader key, and so keep all members from leading. It ends early
     /// enough to leave part of the lease for the promotion.
     Deadline acquisition(ClusterSettings settings) {
-        if (left(settings) != null) {
+        if (timeUntilStop(settings) != null) {
             return store(settings);
         }
-        Duration one = LeaseMargins.callTimeout(settings.timings(), STORE);
+        Duration one = LeaseMargins.callTimeout(settings.timings(), DCS_TIMEOUT);
         Duration ttl = settings.timings().ttl();
         return Deadline.after(time, one.multipliedBy(2))
                 .within(atLeast(one, ttl.minus(LeaseMargins.promotion(ttl))));
     }
 
     Deadline probe(ClusterSettings settings) {
-        return within(LeaseMargins.callTimeout(settings.timings(), PROBE), settings);
+        return within(LeaseMargins.callTimeout(settings.timings(), PROBE_TIMEOUT), settings);
     }
 
     Deadline peers(ClusterSettings settings) {
@@ -65,15 +65,15 @@ final class Deadlines {
     }
 
     private Deadline within(Duration atMost, ClusterSettings settings) {
-        Duration left = left(settings);
+        Duration left = timeUntilStop(settings);
         return left == null
                 ? Deadline.after(time, atMost)
-                : Deadline.after(time, atMost).within(atLeast(SHORTEST, left));
+                : Deadline.after(time, atMost).within(atLeast(MIN_TIMEOUT, left));
     }
 
     /// Returns the time until PostgreSQL must be stopped; null if this member may not accept
     /// writes.
-    private @Nullable Duration left(ClusterSettings settings) {
+    private @Nullable Duration timeUntilStop(ClusterSettings settings) {
         Long until = expiry.get();
         return until == null
                 ? null

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 final class DecisionExecutor {
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");
 
-    private static final Duration FENCE = Duration.ofSeconds(5);
+    private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(5);
 
     private final EngineContext context;
     private boolean unfenced;
@@ -80,31 +80,31 @@ final class DecisionExecutor {
                     observer.postgresChanged();
                     return Evidence.NONE;
                 }
-                evidence = evidence.withPeers(observer.upgrades().hearing(answers));
+                evidence = evidence.withPeers(observer.upgrades().filterAnswers(answers));
             }
             case Decision.AskConsent ask -> evidence = evidence.withConsents(consents(ask, seen));
             case Decision.AskVotes ask -> evidence = evidence.withConsents(votes(ask, seen));
             case Decision.Compare(_, Upstream source) -> {
-                Divergence found = context.postgres().divergenceFrom(source, peers(seen));
+                Divergence found = context.postgres().divergenceFrom(source, peerDeadline(seen));
                 evidence = evidence.withDivergence(source, found);
             }
             case Decision.AskRecords(_, var asked) ->
-                    outcome = new Outcome.OfRecords(context.peers().records(asked, peers(seen)));
+                    outcome = new Outcome.OfRecords(context.peers().records(asked, peerDeadline(seen)));
             case Decision.AskUpstream(_, Upstream source) ->
                     outcome =
                             new Outcome.OfUpstream(
-                                    context.postgres().isInService(source, peers(seen)));
+                                    context.postgres().isInService(source, peerDeadline(seen)));
             case Decision.ReadWalEnd _ ->
-                    outcome = new Outcome.OfWalEnd(context.postgres().endOfWal(peers(seen)));
+                    outcome = new Outcome.OfWalEnd(context.postgres().endOfWal(peerDeadline(seen)));
             case Decision.AskPartners _ -> outcome = new Outcome.OfPartners(absentPartners(seen));
             case Decision.AskSlots(_, Upstream leader, var slots) ->
                     outcome =
                             new Outcome.OfOrder(
-                                    context.postgres().checkSlotCopy(leader, slots, peers(seen)));
+                                    context.postgres().checkSlotCopy(leader, slots, peerDeadline(seen)));
             case Decision.Coordinate(_, CoordinationStep step) -> outcome = coordinate(step, seen);
             case Decision.Operate(_, var order) -> {
                 observer.postgresChanged();
-                outcome = new Outcome.OfOrder(context.postgres().apply(order, deadline(seen)));
+                outcome = new Outcome.OfOrder(context.postgres().apply(order, dcsDeadline(seen)));
             }
             case Decision.Begin begin -> begin(begin, seen);
             case Decision.Cancel _ -> tasks.cancel();
@@ -136,8 +136,8 @@ final class DecisionExecutor {
     private Outcome fence() throws InterruptedException {
         observer.postgresChanged();
         tasks.cancel();
-        boolean certain = context.postgres().fence(Deadline.after(context.time(), FENCE));
-        var _ = tasks.awaitEnd(FENCE);
+        boolean certain = context.postgres().fence(Deadline.after(context.time(), FENCE_TIMEOUT));
+        var _ = tasks.awaitEnd(FENCE_TIMEOUT);
         return new Outcome.OfFence(certain);
     }
 
@@ -173,19 +173,19 @@ final class DecisionExecutor {
                 yield Outcome.NONE;
             }
             case CoordinationStep.Write(DcsEntry entry, Precondition when) ->
-                    new Outcome.OfWrite(answered(write(entry, when, deadline(seen))));
+                    new Outcome.OfWrite(markUnreachableIfUnknown(write(entry, when, dcsDeadline(seen))));
             case CoordinationStep.Delete(DcsKey key, Precondition when) -> {
-                WriteResult result = context.store().delete(key, when, deadline(seen));
+                WriteResult result = context.store().delete(key, when, dcsDeadline(seen));
                 if (result.isApplied()) {
                     observer.updateView(view -> ViewUpdate.deleted(view, key));
                 }
-                yield new Outcome.OfWrite(answered(result));
+                yield new Outcome.OfWrite(markUnreachableIfUnknown(result));
             }
         };
     }
 
     /// After a DCS timeout, a primary must request failsafe consent without trying the DCS again.
-    private WriteResult answered(WriteResult result) {
+    private WriteResult markUnreachableIfUnknown(WriteResult result) {
         if (result instanceof WriteResult.Unknown(String problem)) {
             observer.markDcsUnreachable(problem);
         }
@@ -234,7 +234,7 @@ final class DecisionExecutor {
     /// Publishes the position first, so that the successor knows how much WAL it needs.
     private WriteResult release(@Nullable Lsn position, Observation seen)
             throws InterruptedException {
-        Deadline by = deadline(seen);
+        Deadline by = dcsDeadline(seen);
         if (position != null && seen.store() instanceof StoreAnswer.Seen(ClusterView view)) {
             var _ =
                     write(
@@ -269,31 +269,31 @@ final class DecisionExecutor {
                         && seen.store() instanceof StoreAnswer.Seen(ClusterView view)
                         && view.isLeaderless();
         return elects
-                ? observer.electionRequests().ask(asked, peers(seen))
-                : context.peers().ask(asked, peers(seen));
+                ? observer.electionRequests().ask(asked, peerDeadline(seen))
+                : context.peers().ask(asked, peerDeadline(seen));
     }
 
     private Map<MemberName, Consent> consents(Decision.AskConsent ask, Observation seen)
             throws InterruptedException {
         FailsafePing ping = ping(seen, ask);
-        String bound = ask.majority() ? voteState.promise(ping, ask.lasts()) : null;
-        return withOwn(context.peers().failsafe(ping, ask.peers(), peers(seen)), bound);
+        String refusal = ask.majority() ? voteState.giveConsent(ping, ask.lasts()) : null;
+        return withOwnConsent(context.peers().failsafe(ping, ask.peers(), peerDeadline(seen)), refusal);
     }
 
     private Map<MemberName, Consent> votes(Decision.AskVotes ask, Observation seen)
             throws InterruptedException {
         Candidacy mine = new Candidacy(context.name(), ask.lasts());
-        String bound = voteState.vote(mine);
-        return withOwn(context.peers().votes(mine, ask.peers(), peers(seen)), bound);
+        String refusal = voteState.vote(mine);
+        return withOwnConsent(context.peers().votes(mine, ask.peers(), peerDeadline(seen)), refusal);
     }
 
     /// Adds this member's own response to those of the peers.
-    private Map<MemberName, Consent> withOwn(
-            Map<MemberName, Consent> others, @Nullable String bound) {
+    private Map<MemberName, Consent> withOwnConsent(
+            Map<MemberName, Consent> others, @Nullable String refusal) {
         Map<MemberName, Consent> all = new HashMap<>(others);
         all.put(
                 context.name(),
-                bound == null ? new Consent.Accepted(null) : new Consent.Denied(bound));
+                refusal == null ? new Consent.Accepted(null) : new Consent.Denied(refusal));
         return all;
     }
 
@@ -320,14 +320,14 @@ final class DecisionExecutor {
         StoreServers servers = context.store().servers().orElse(null);
         return servers == null
                 ? List.of()
-                : servers.absent(seen.viewOrEmpty().members().keySet(), peers(seen));
+                : servers.absent(seen.viewOrEmpty().members().keySet(), peerDeadline(seen));
     }
 
-    private Deadline deadline(Observation seen) {
+    private Deadline dcsDeadline(Observation seen) {
         return observer.deadlines().store(seen.settings());
     }
 
-    private Deadline peers(Observation seen) {
+    private Deadline peerDeadline(Observation seen) {
         return observer.deadlines().peers(seen.settings());
     }
 }

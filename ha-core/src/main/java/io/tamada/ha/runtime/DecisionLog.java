@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each message ends with the rule ID, as in `[rule=promote]`. The ID is a suffix so that messages
 /// taken from Patroni still start with Patroni's text, which alerts match. The `Lock owner` line
-/// and the lines of [CompatibleLog] have no suffix.
+/// and the lines of [PatroniLogLines] have no suffix.
 final class DecisionLog {
 
     private static final Set<Rule> HEARTBEATS =
@@ -28,7 +28,7 @@ final class DecisionLog {
                     Rule.FOLLOWS_STANDBY_LEADER);
 
     private final System.Logger log;
-    private final CompatibleLog compatible;
+    private final PatroniLogLines compatible;
 
     private String lastKey = "";
     private long lastLoggedAt;
@@ -40,7 +40,7 @@ final class DecisionLog {
 
     DecisionLog(System.Logger log, System.Logger critical) {
         this.log = log;
-        this.compatible = new CompatibleLog(log, critical);
+        this.compatible = new PatroniLogLines(log, critical);
     }
 
     /// Logs a decision before it is executed. A watchdog decision is left to [#executed], because

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// waiting for this member to follow it.
 final class ElectionRequests {
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final EngineContext context;
     private final AtomicBoolean hinted = new AtomicBoolean();
@@ -47,7 +47,7 @@ final class ElectionRequests {
             return context.peers().ask(peers, by);
         }
         try {
-            while (!thread.join(LOOK_EVERY)) {
+            while (!thread.join(POLL_INTERVAL)) {
                 if (hinted.getAndSet(false) && hasLeader(by)) {
                     return null;
                 }

@@ -47,12 +47,12 @@ public final class Engine {
     /// The exit code of an aborted engine.
     private static final int ABORTED = 1;
 
-    private static final Duration AFTER_ERROR = Duration.ofSeconds(1);
+    private static final Duration DELAY_AFTER_ERROR = Duration.ofSeconds(1);
 
     /// How long a cancelled task may take to clean up when the agent terminates.
-    private static final Duration TASK_ENDS = Duration.ofSeconds(5);
+    private static final Duration TASK_CLEANUP_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration HANDOVER_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofMinutes(10);
 
     private final EngineContext context;
     private final Observer observer;
@@ -69,7 +69,7 @@ public final class Engine {
     private final AtomicBoolean ownHeartbeat = new AtomicBoolean();
 
     private volatile long lastCycleNanos;
-    private volatile boolean leaving;
+    private volatile boolean shuttingDown;
     private volatile boolean terminating;
 
     /// When the DCS last reported a change that may not have started an HA cycle.
@@ -120,7 +120,7 @@ public final class Engine {
                             }
 
                             @Override
-                            public boolean needsEntitlement() {
+                            public boolean needsWriteAuthority() {
                                 return !observer.settings().paused() && observer.mayAcceptWrites();
                             }
 
@@ -139,25 +139,25 @@ public final class Engine {
                             }
 
                             @Override
-                            public void expires() {
+                            public void onExpiring() {
                                 // A listener or a callback must not delay fencing.
                                 var _ =
                                         context.threads()
                                                 .start(
                                                         "tamada-role",
-                                                        statusPublisher.roles()::expires);
+                                                        statusPublisher.roles()::onExpiring);
                             }
 
                             @Override
-                            public void fences() {
+                            public void onFencing() {
                                 if (!observer.settings().paused()) {
                                     statusPublisher.fenced();
                                 }
                             }
 
                             @Override
-                            public boolean givesUp() {
-                                return observer.givesUp();
+                            public boolean isSteppingDownAfterFailure() {
+                                return observer.isSteppingDownAfterFailure();
                             }
 
                             @Override
@@ -174,7 +174,7 @@ public final class Engine {
     private void run() {
         loopOwner = Thread.currentThread();
         int code = FAILED;
-        try (Subscription _ = context.store().watch(this::hint);
+        try (Subscription _ = context.store().watch(this::onDcsHint);
                 Subscription _ = context.postgres().onChange(this::postgresChanged);
                 Subscription _ =
                         context.postgres()
@@ -186,7 +186,7 @@ public final class Engine {
         } catch (RuntimeException | Error e) {
             LOG.log(Level.ERROR, "The HA engine terminated because of an internal error", e);
         } finally {
-            end(code);
+            terminate(code);
         }
     }
 
@@ -219,7 +219,7 @@ public final class Engine {
 
     /// Wake-ups during the pause can be discarded, because the next cycle observes everything.
     private void pause() throws InterruptedException {
-        long until = context.time().nanos() + AFTER_ERROR.toNanos();
+        long until = context.time().nanos() + DELAY_AFTER_ERROR.toNanos();
         while (until - context.time().nanos() > 0) {
             var _ = context.mailbox().await(until);
         }
@@ -233,7 +233,7 @@ public final class Engine {
         }
     }
 
-    private void end(int code) {
+    private void terminate(int code) {
         Threads.Running renewer = renewerThread;
         if (renewer != null) {
             renewer.interrupt();
@@ -256,8 +256,8 @@ public final class Engine {
     /// modifying its data.
     private void awaitTask() {
         try {
-            var _ = tasks.awaitEnd(TASK_ENDS);
-            var _ = tasks.awaitStep(TASK_ENDS);
+            var _ = tasks.awaitEnd(TASK_CLEANUP_TIMEOUT);
+            var _ = tasks.awaitStep(TASK_CLEANUP_TIMEOUT);
         } catch (InterruptedException _) {
             // Interrupted again: terminate without waiting.
         }
@@ -276,7 +276,7 @@ public final class Engine {
     /// Decides which DCS hints start an HA cycle. Routine member key updates do not, except on the
     /// leader, which must prepare for new members. The leader reads the DCS for these at most once
     /// per second, and otherwise uses the state from its watch.
-    private void hint(Hint hint) {
+    private void onDcsHint(Hint hint) {
         if (hint == Hint.MEMBERS || hint == Hint.STATUS) {
             membersChangedNanos = context.time().nanos();
         }
@@ -307,10 +307,10 @@ public final class Engine {
 
     // ---- from other threads
 
-    public void leave() {
-        leaving = true;
+    public void requestShutdown() {
+        shuttingDown = true;
         requests.refuseNew();
-        observer.leave();
+        observer.requestShutdown();
         context.mailbox().post(WakeReason.SHUTDOWN);
     }
 
@@ -320,12 +320,12 @@ public final class Engine {
 
     /// Aborts the engine, but first lets a requested shutdown finish.
     public void close() {
-        if (leaving && loopThread != null) {
+        if (shuttingDown && loopThread != null) {
             if (Thread.currentThread().equals(loopOwner)) {
                 // Called from a listener. The shutdown can continue only after it returns.
                 return;
             }
-            if (endsWithin(HANDOVER_TIMEOUT)) {
+            if (endsWithin(SHUTDOWN_TIMEOUT)) {
                 return;
             }
         }
@@ -357,7 +357,7 @@ public final class Engine {
     public void abort() {
         Threads.Running thread = loopThread;
         if (thread == null) {
-            end(ABORTED);
+            terminate(ABORTED);
         } else {
             thread.interrupt();
         }
@@ -368,7 +368,7 @@ public final class Engine {
     }
 
     public void reload(MemberSettings member) {
-        observer.use(member);
+        observer.useMemberSettings(member);
         loop.reconfigure();
         context.mailbox().post(WakeReason.RELOAD);
     }
@@ -415,10 +415,10 @@ public final class Engine {
     /// Gives failsafe consent to a primary.
     ///
     /// @return null if consent is given; otherwise the reason for refusal
-    public @Nullable String promise(FailsafePing ping, Duration lasts) {
+    public @Nullable String giveConsent(FailsafePing ping, Duration lasts) {
         return observer.upgrades().isTakeover()
                 ? "all servers stop for a change of the major version"
-                : voteState.promise(ping, lasts);
+                : voteState.giveConsent(ping, lasts);
     }
 
     /// Votes for a candidate.
@@ -437,7 +437,7 @@ public final class Engine {
     }
 
     public ClusterRecord clusterRecord() {
-        return observer.records().own().shown();
+        return observer.records().own().withoutConfigDigests();
     }
 
     public Subscription listen(HaListener listener) {

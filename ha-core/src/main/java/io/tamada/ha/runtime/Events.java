@@ -32,7 +32,7 @@ final class Events {
         while (!queued.isEmpty() && delivering.compareAndSet(false, true)) {
             try {
                 for (HaEvent event = queued.poll(); event != null; event = queued.poll()) {
-                    tell(event);
+                    notifyListeners(event);
                 }
             } finally {
                 delivering.set(false);
@@ -40,7 +40,7 @@ final class Events {
         }
     }
 
-    private void tell(HaEvent event) {
+    private void notifyListeners(HaEvent event) {
         for (HaListener listener : listeners) {
             try {
                 listener.on(event);

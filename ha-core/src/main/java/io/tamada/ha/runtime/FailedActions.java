@@ -63,7 +63,7 @@ final class FailedActions {
                         ofSlots
                                 ? "the replication slots are not as required"
                                 : "the action " + subject + " fails");
-                kind.failed(subject, Abridged.text(error));
+                kind.failed(subject, TextLimit.abbreviate(error));
                 failed.add(subject);
             } else if (outcome instanceof Outcome.OfWrite(WriteResult.Refused(String reason))) {
                 // A single refusal means that another writer was faster, and is not logged as an error.

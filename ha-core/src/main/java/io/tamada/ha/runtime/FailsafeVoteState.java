@@ -38,15 +38,15 @@ final class FailsafeVoteState {
     /// Gives failsafe consent to a primary.
     ///
     /// @return null if consent is given; otherwise the reason for refusal
-    synchronized @Nullable String promise(FailsafePing ping, Duration lasts) {
+    synchronized @Nullable String giveConsent(FailsafePing ping, Duration lasts) {
         long now = time.nanos();
-        forget(now);
+        removeExpired(now);
         for (MemberName candidate : votes.keySet()) {
             if (!candidate.equals(ping.name())) {
                 return "it recently voted for " + candidate;
             }
         }
-        if (ping.majority() && mayHaveForgotten(now, lasts)) {
+        if (ping.majority() && mayBeBoundFromBeforeRestart(now, lasts)) {
             return "it has just started, and may have voted for another member before the restart";
         }
         FailsafePromise before = promises.get(ping.name());
@@ -61,13 +61,13 @@ final class FailsafeVoteState {
     /// @return null if the vote is given; otherwise the reason for refusal
     synchronized @Nullable String vote(Candidacy candidacy) {
         long now = time.nanos();
-        forget(now);
+        removeExpired(now);
         for (MemberName primary : promises.keySet()) {
             if (!primary.equals(candidacy.name())) {
                 return "it gave failsafe consent to " + primary;
             }
         }
-        if (mayHaveForgotten(now, candidacy.lasts())) {
+        if (mayBeBoundFromBeforeRestart(now, candidacy.lasts())) {
             return "it has just started, and may have given failsafe consent before the restart";
         }
         votes.merge(candidacy.name(), now + candidacy.lasts().toNanos(), Math::max);
@@ -75,12 +75,12 @@ final class FailsafeVoteState {
     }
 
     /// Removes expired consents and votes.
-    private void forget(long now) {
+    private void removeExpired(long now) {
         promises.values().removeIf(promise -> promise.untilNanos() - now <= 0);
         votes.values().removeIf(until -> until - now <= 0);
     }
 
-    private boolean mayHaveForgotten(long now, Duration lasts) {
+    private boolean mayBeBoundFromBeforeRestart(long now, Duration lasts) {
         return now - startedNanos < lasts.toNanos();
     }
 

@@ -34,9 +34,9 @@ final class HaLoop {
     private final Journal journal;
     private final StatusPublisher statusPublisher;
     private final WatchdogController watchdogController;
-    private final Stopwatch watch;
+    private final Stopwatch stopwatch;
     private final DecisionLog log;
-    private final ElectionRehearsal rehearsal = new ElectionRehearsal();
+    private final ElectionWarmUp warmUp = new ElectionWarmUp();
 
     private Memory memory;
     private long nextCycleNanos;
@@ -62,7 +62,7 @@ final class HaLoop {
         this.statusPublisher = statusPublisher;
         this.watchdogController = new WatchdogController(context.watchdog());
         this.nextCycleNanos = context.time().nanos();
-        this.watch = new Stopwatch(context.time());
+        this.stopwatch = new Stopwatch(context.time());
     }
 
     /// Causes the PostgreSQL configuration to be rewritten after a local configuration change.
@@ -84,11 +84,11 @@ final class HaLoop {
         nextCycleNanos = context.time().nanos();
         statusPublisher.cycleStarted();
         observer.beginCycle(why);
-        watch.cycleStarted();
+        stopwatch.cycleStarted();
         Evidence evidence = Evidence.NONE;
         for (int round = 0; ; round++) {
             Observation seen = observer.observe(memory, evidence);
-            watch.observed();
+            stopwatch.observed();
             watchdogController.update(seen);
             if (round == ROUNDS_MAX) {
                 Rule rule = Rule.NO_PROGRESS;
@@ -98,11 +98,11 @@ final class HaLoop {
                 return null;
             }
             Step step = context.policy().apply(seen);
-            if (!step.decision().suitsRecentView() && observer.confirm()) {
+            if (!step.decision().allowsCachedView() && observer.rereadIfCached()) {
                 continue;
             }
             memory = step.memory();
-            watch.decided();
+            stopwatch.decided();
             observer.remember(memory);
             watchdogController.consented(memory, observer.authority());
             requests.observe(seen.task(), tasks.hasActed());
@@ -145,7 +145,7 @@ final class HaLoop {
                         Decision.Fence _,
                         Decision.Guard _,
                         Decision.Answer _ ->
-                        evidence = done(seen, step);
+                        evidence = runDecision(seen, step);
             }
         }
     }
@@ -154,11 +154,11 @@ final class HaLoop {
         journal.note(seen, step, "");
         nextCycleNanos = context.time().nanos() + atMost.toNanos();
         publish(seen, step, nextCycleNanos);
-        rehearsal.afterCycle(seen);
+        warmUp.afterCycle(seen);
     }
 
-    private Evidence done(Observation seen, Step step) throws InterruptedException {
-        statusPublisher.showChange(seen, step);
+    private Evidence runDecision(Observation seen, Step step) throws InterruptedException {
+        statusPublisher.publishRoleChange(seen, step);
         if (step.decision() instanceof Decision.AskPeers
                 || step.decision() instanceof Decision.AskVotes
                 || step.decision() instanceof Decision.AskRecords
@@ -172,12 +172,12 @@ final class HaLoop {
         Outcome result = after.outcomes().get(step.decision().rule());
         journal.note(seen, step, JournalText.outcome(result));
         log.executed(seen, step, result, fenced || context.watchdog().isFencing());
-        watch.acted();
+        stopwatch.acted();
         return after;
     }
 
     private void publish(Observation seen, Step step, long next) throws InterruptedException {
-        statusPublisher.publish(seen, step, next, watch.times());
-        watch.published();
+        statusPublisher.publish(seen, step, next, stopwatch.times());
+        stopwatch.published();
     }
 }

@@ -15,7 +15,7 @@ import java.util.Set;
 final class InitialDcsWait {
 
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");
-    private static final Duration AGAIN = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
     private InitialDcsWait() {}
@@ -27,7 +27,7 @@ final class InitialDcsWait {
         boolean neverManaged = context.postgres().wasNeverManaged();
         Long lease = context.watchdog().inheritedUntilNanos();
         long nextLogNanos = context.time().nanos();
-        while (!observer.isLeaving()) {
+        while (!observer.isShuttingDown()) {
             long now = context.time().nanos();
             Duration stop = observer.deadlines().stopMargin(observer.settings());
             if (!neverManaged && (lease == null || lease - now <= stop.toNanos())) {
@@ -48,7 +48,7 @@ final class InitialDcsWait {
                         problem);
                 nextLogNanos = now + LOG_INTERVAL.toNanos();
             }
-            var _ = context.mailbox().await(now + AGAIN.toNanos());
+            var _ = context.mailbox().await(now + RETRY_DELAY.toNanos());
         }
         return !neverManaged;
     }

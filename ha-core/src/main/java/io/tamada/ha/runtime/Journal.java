@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class Journal {
 
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");
-    private static final int MOST = 1000;
-    private static final int MOST_RECORDED = 100;
+    private static final int ENTRIES_MAX = 1000;
+    private static final int RECORDED_MAX = 100;
 
     /// The heap budget for recorded decisions. Each holds the configuration, the slots and the timelines that it saw,
     /// so fewer are kept in a large cluster. This also limits the size of the response that lists them.
@@ -50,7 +50,7 @@ final class Journal {
 
     Journal(JournalSink sink) {
         this.sink = sink;
-        entries.addAll(sink.earlier(MOST));
+        entries.addAll(sink.earlier(ENTRIES_MAX));
         sequence = entries.isEmpty() ? 0 : entries.getLast().sequence();
     }
 
@@ -83,7 +83,7 @@ final class Journal {
         JournalEntry before = last;
         if (before != null && isSame(before, step)) {
             entries.removeLast();
-            entries.addLast(again(before, step, outcome));
+            entries.addLast(repeated(before, step, outcome));
             last = entries.getLast();
             return;
         }
@@ -93,16 +93,16 @@ final class Journal {
                         seen.wall(),
                         JournalText.seen(seen),
                         rule.label(),
-                        Abridged.text(step.says()),
+                        TextLimit.abbreviate(step.says()),
                         reasons(step),
-                        Abridged.text(outcome),
+                        TextLimit.abbreviate(outcome),
                         1,
                         step.facts());
-        add(entries, entry, MOST);
+        add(entries, entry, ENTRIES_MAX);
         last = entry;
         RecordedDecision decision = new RecordedDecision(entry, seen);
         long fitting = RECORDED_BYTES / heapBytes(seen);
-        add(recorded, decision, Math.clamp(fitting, 1, MOST_RECORDED));
+        add(recorded, decision, Math.clamp(fitting, 1, RECORDED_MAX));
         try {
             sink.note(decision);
         } catch (RuntimeException | Error e) {
@@ -125,12 +125,12 @@ final class Journal {
                         at,
                         entries.isEmpty() ? "" : entries.getLast().seen(),
                         action.id(),
-                        Abridged.text(action.text()),
-                        List.of(Abridged.text(action.because())),
-                        Abridged.text(outcome),
+                        TextLimit.abbreviate(action.text()),
+                        List.of(TextLimit.abbreviate(action.because())),
+                        TextLimit.abbreviate(outcome),
                         1,
                         ServerAction.FACTS);
-        add(entries, entry, MOST);
+        add(entries, entry, ENTRIES_MAX);
         last = null;
         LOG.log(
                 System.Logger.Level.WARNING,
@@ -152,18 +152,18 @@ final class Journal {
     }
 
     private static List<String> reasons(Step step) {
-        return step.because().stream().map(Abridged::text).toList();
+        return step.because().stream().map(TextLimit::abbreviate).toList();
     }
 
-    private static JournalEntry again(JournalEntry before, Step step, String outcome) {
+    private static JournalEntry repeated(JournalEntry before, Step step, String outcome) {
         return new JournalEntry(
                 before.sequence(),
                 before.at(),
                 before.seen(),
                 before.rule(),
-                Abridged.text(step.says()),
+                TextLimit.abbreviate(step.says()),
                 before.because(),
-                Abridged.text(outcome),
+                TextLimit.abbreviate(outcome),
                 before.times() + 1,
                 before.facts());
     }

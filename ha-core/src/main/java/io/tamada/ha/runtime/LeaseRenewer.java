@@ -22,7 +22,7 @@ final class LeaseRenewer {
 
     private static final System.Logger LOG = System.getLogger("io.tamada.ha");
     private static final Duration IDLE = Duration.ofHours(1);
-    private static final Duration FENCE = Duration.ofSeconds(2);
+    private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(2);
 
     /// The shortest useful timeout of a renewal. A DCS under load may need this long.
     private static final Duration SHORTEST_CALL = Duration.ofMillis(200);
@@ -37,7 +37,7 @@ final class LeaseRenewer {
         long lastCycleNanos();
 
         /// Whether PostgreSQL may accept writes and needs a lease or consent for that.
-        boolean needsEntitlement();
+        boolean needsWriteAuthority();
 
         WriteAuthority authority();
 
@@ -45,13 +45,13 @@ final class LeaseRenewer {
         default void renewed() {}
 
         /// Called once when the lease or failsafe consent is about to expire. Returns immediately.
-        default void expires() {}
+        default void onExpiring() {}
 
         /// Called before and after fencing. Returns immediately.
-        default void fences() {}
+        default void onFencing() {}
 
         /// Whether the leader is giving up its lease because its server or its storage has failed.
-        default boolean givesUp() {
+        default boolean isSteppingDownAfterFailure() {
             return false;
         }
 
@@ -64,13 +64,13 @@ final class LeaseRenewer {
     private final Loop loop;
 
     /// When PostgreSQL must no longer accept writes; null if there is no such deadline.
-    private @Nullable Long end;
+    private @Nullable Long writeDeadline;
 
     /// The expiry of the lease at the last step, which reveals a lease that began and ended between two steps.
-    private @Nullable Long knownEdge;
+    private @Nullable Long lastLeaseExpiry;
 
-    private long fencedEnd;
-    private long announcedEnd;
+    private long fencedDeadline;
+    private long announcedDeadline;
 
     LeaseRenewer(EngineContext context, Loop loop) {
         this.context = context;
@@ -97,7 +97,7 @@ final class LeaseRenewer {
             return step();
         } catch (RuntimeException | Error e) {
             LOG.log(Level.ERROR, "Internal error while renewing the leader lease", e);
-            return time.nanos() + retry().toNanos();
+            return time.nanos() + retryDelay().toNanos();
         }
     }
 
@@ -105,8 +105,8 @@ final class LeaseRenewer {
     private long step() throws InterruptedException {
         HeldLease lease = keeper.current();
         long now = time.nanos();
-        Long until = endAsOf(now);
-        end = until;
+        Long until = writeDeadlineAt(now);
+        writeDeadline = until;
         if (until == null) {
             return now + IDLE.toNanos();
         }
@@ -114,21 +114,21 @@ final class LeaseRenewer {
         if (fenceAt - now <= 0) {
             fenceBeforeExpiry(until);
             if (until - now <= 0) {
-                end = null;
+                writeDeadline = null;
             }
             return Math.max(until, now) + Duration.ofMillis(50).toNanos();
         }
         if (lease == null || lease.remainingAt(now).compareTo(LeaseMargins.GUARD) <= 0) {
             return fenceAt;
         }
-        long guardAt = lease.edgeNanos() - LeaseMargins.GUARD.toNanos();
+        long guardAt = lease.expiryNanos() - LeaseMargins.GUARD.toNanos();
         if (now - keeper.renewalDueNanos() < 0) {
             return Math.min(keeper.renewalDueNanos(), guardAt);
         }
         // A leader that is stepping down after a failure stops renewing sooner. Its loop may be blocked on a failed
         // disk and unable to release the lease, and nothing is gained by keeping it.
-        if (now - loop.lastCycleNanos() > loop.ttl().toNanos() / (loop.givesUp() ? 3 : 1)) {
-            return Math.min(now + retry().toNanos(), guardAt);
+        if (now - loop.lastCycleNanos() > loop.ttl().toNanos() / (loop.isSteppingDownAfterFailure() ? 3 : 1)) {
+            return Math.min(now + retryDelay().toNanos(), guardAt);
         }
         return renew(guardAt);
     }
@@ -136,10 +136,10 @@ final class LeaseRenewer {
     /// Returns when PostgreSQL must stop accepting writes. The deadline advances with every renewal and consent. A past
     /// deadline still applies, because this thread may be late after a host suspend or CPU starvation. A lease that was
     /// released before its expiry leaves no deadline.
-    private @Nullable Long endAsOf(long now) {
-        Long edge = keeper.edgeNanos();
-        Long before = edge == null || edge.equals(knownEdge) ? end : edge;
-        knownEdge = edge;
+    private @Nullable Long writeDeadlineAt(long now) {
+        Long leaseExpiry = keeper.expiryNanos();
+        Long before = leaseExpiry == null || leaseExpiry.equals(lastLeaseExpiry) ? writeDeadline : leaseExpiry;
+        lastLeaseExpiry = leaseExpiry;
         WriteAuthority authority = loop.authority();
         if (authority.remainingAt(now).isPositive()) {
             return authority.untilNanos();
@@ -154,12 +154,12 @@ final class LeaseRenewer {
         if (shorter != null && !shorter.equals(before)) {
             // If this process exits before the response arrives, the lease guard must use the new
             // ttl.
-            publish();
+            extendWatchdog();
         }
         return switch (keeper.renew(timeout(guardAt))) {
             case LeaseResult.Granted _ -> {
                 if (keeper.current() != null) {
-                    publish();
+                    extendWatchdog();
                     loop.renewed();
                 }
                 yield keeper.renewalDueNanos();
@@ -167,16 +167,16 @@ final class LeaseRenewer {
             case LeaseResult.Refused _ -> {
                 long last = time.nanos() + AFTER_REFUSAL.toNanos();
                 if (keeper.wasRefused()) {
-                    end = last + LeaseMargins.GUARD.toNanos();
+                    writeDeadline = last + LeaseMargins.GUARD.toNanos();
                 }
                 context.mailbox().post(WakeReason.LEASE);
                 yield last;
             }
-            case LeaseResult.Unknown _ -> Math.min(asked + retry().toNanos(), guardAt);
+            case LeaseResult.Unknown _ -> Math.min(asked + retryDelay().toNanos(), guardAt);
         };
     }
 
-    private void publish() {
+    private void extendWatchdog() {
         WatchdogController.extend(context.watchdog(), loop.authority());
     }
 
@@ -190,28 +190,28 @@ final class LeaseRenewer {
         return Deadline.after(time, timeout.compareTo(most) < 0 ? timeout : most);
     }
 
-    private Duration retry() {
+    private Duration retryDelay() {
         Duration tenth = loop.ttl().dividedBy(10);
         return tenth.compareTo(Duration.ofSeconds(1)) < 0 ? tenth : Duration.ofSeconds(1);
     }
 
     private void fenceBeforeExpiry(long until) {
-        if (announcedEnd != until) {
-            announcedEnd = until;
-            loop.fences();
-            loop.expires();
+        if (announcedDeadline != until) {
+            announcedDeadline = until;
+            loop.onFencing();
+            loop.onExpiring();
         }
-        if (fencedEnd == until || !loop.needsEntitlement()) {
+        if (fencedDeadline == until || !loop.needsWriteAuthority()) {
             return;
         }
-        fencedEnd = until;
+        fencedDeadline = until;
         LOG.log(
                 Level.WARNING,
                 keeper.wasRefused()
                         ? "The leader lease was lost and the HA loop has not reacted: stopping PostgreSQL by force"
                         : "The leader lease is about to expire and the HA loop has not reacted: stopping PostgreSQL by force");
-        boolean certain = context.postgres().fence(Deadline.after(time, FENCE));
-        loop.fences();
+        boolean certain = context.postgres().fence(Deadline.after(time, FENCE_TIMEOUT));
+        loop.onFencing();
         if (!certain) {
             LOG.log(
                     Level.ERROR,

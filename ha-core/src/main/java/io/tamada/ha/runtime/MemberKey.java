@@ -12,7 +12,7 @@ import io.tamada.ha.model.internal.MemberTags;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.TaskView;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.state.BootstrapState;
 import io.tamada.ha.policy.state.Heartbeat;
 import io.tamada.ha.policy.state.SteppingDown;
@@ -48,7 +48,7 @@ final class MemberKey {
                         .pendingRestart(now.pendingRestart())
                         .scheduledRestart(now.scheduledRestart())
                         .paused(seen.settings().paused())
-                        .extra(own(now, seen, memory));
+                        .extra(extras(now, seen, memory));
         switch (now.postgres()) {
             case LocalPostgres.Primary p ->
                     b.position(p.position())
@@ -72,10 +72,10 @@ final class MemberKey {
     }
 
     /// Returns the fields that Patroni does not publish.
-    private MemberExtras own(HaStatus now, Observation seen, Memory memory) {
+    private MemberExtras extras(HaStatus now, Observation seen, Memory memory) {
         boolean aboutToRun =
                 now.postgres().running() == null
-                        && Problems.of(seen, memory).isEmpty()
+                        && LocalProblems.of(seen, memory).isEmpty()
                         && !now.watchdogFailed();
         // The others wait for this member until it has data again, even if a copy fails.
         boolean replacesData =
@@ -106,9 +106,9 @@ final class MemberKey {
                         .restores(BootstrapState.publishesRestore(seen))
                         .waitsForLease(Heartbeat.isPublished(seen))
                         .lacksWal(seen.missingWal() != null || replacesData);
-        HeldLease lease = Heartbeat.isPublished(seen) ? leaseActedOn(seen, memory) : null;
+        HeldLease lease = Heartbeat.isPublished(seen) ? leaseToPublish(seen, memory) : null;
         if (lease != null) {
-            own.leaseRenewal(Long.toHexString(lease.edgeNanos())).leaseTtl(lease.grant().ttl());
+            own.leaseRenewal(Long.toHexString(lease.expiryNanos())).leaseTtl(lease.grant().ttl());
         }
         if (now.taskDetail() != null) {
             own.progress(
@@ -122,7 +122,7 @@ final class MemberKey {
 
     /// Returns the lease to publish. A lost lease is still published until the server has stopped, but a released lease
     /// is not.
-    private @Nullable HeldLease leaseActedOn(Observation seen, Memory memory) {
+    private @Nullable HeldLease leaseToPublish(Observation seen, Memory memory) {
         SteppingDown down = memory.steppingDown();
         boolean over =
                 !seen.postgres().mayAcceptWrites()

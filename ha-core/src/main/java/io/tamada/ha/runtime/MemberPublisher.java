@@ -30,11 +30,11 @@ final class MemberPublisher {
     private final TimeSource time;
 
     private @Nullable MemberStatus published;
-    private @Nullable MemberStatus publishedStanding;
+    private @Nullable MemberStatus publishedWithoutProgress;
     private @Nullable String error;
     private long publishedAt;
-    private long keptAt;
-    private Duration keptFor = Duration.ZERO;
+    private long sessionRenewedAt;
+    private Duration sessionTtl = Duration.ZERO;
 
     MemberPublisher(DistributedConfigStore store, TimeSource time) {
         this.store = store;
@@ -54,25 +54,25 @@ final class MemberPublisher {
             Duration loopWait,
             Supplier<Deadline> by)
             throws InterruptedException {
-        if (!leads && hasSession() && endsSoon(ttl, loopWait) && !isKept(ttl, by.get())) {
+        if (!leads && hasSession() && isSessionRenewalDue(ttl, loopWait) && !renewSession(ttl, by.get())) {
             // The DCS is unreachable. Retry in the next cycle.
             return;
         }
         boolean missing = view.member(now.name()) == null;
-        MemberStatus standing = standing(now);
+        MemberStatus withoutProgress = withoutProgress(now);
         if (missing
                 || published == null
-                || !standing.equals(publishedStanding)
+                || !withoutProgress.equals(publishedWithoutProgress)
                 || isDue(now, loopWait)) {
             write(now, by.get());
-            publishedStanding = standing;
+            publishedWithoutProgress = withoutProgress;
         }
     }
 
     /// Renews the session in the middle of a cycle, once a third of its ttl has passed.
     void keepSession(Duration ttl, Deadline by) throws InterruptedException {
-        if (hasSession() && published != null && time.nanos() - keptAt >= ttl.toNanos() / 3) {
-            boolean _ = isKept(ttl, by);
+        if (hasSession() && published != null && time.nanos() - sessionRenewedAt >= ttl.toNanos() / 3) {
+            boolean _ = renewSession(ttl, by);
         }
     }
 
@@ -88,11 +88,11 @@ final class MemberPublisher {
 
     /// Whether the session would have too little time left in the next cycle, or its ttl has
     /// changed.
-    private boolean endsSoon(Duration ttl, Duration loopWait) {
-        if (!ttl.equals(keptFor)) {
+    private boolean isSessionRenewalDue(Duration ttl, Duration loopWait) {
+        if (!ttl.equals(sessionTtl)) {
             return true;
         }
-        Duration age = Duration.ofNanos(time.nanos() - keptAt);
+        Duration age = Duration.ofNanos(time.nanos() - sessionRenewedAt);
         Duration third = ttl.dividedBy(3);
         Duration least = third.compareTo(loopWait) < 0 ? third : loopWait;
         Duration reserve = third.compareTo(RESERVE) < 0 ? RESERVE : third;
@@ -106,7 +106,7 @@ final class MemberPublisher {
     }
 
     /// Returns the fields that are published immediately when they change.
-    private static MemberStatus standing(MemberStatus status) {
+    private static MemberStatus withoutProgress(MemberStatus status) {
         return status.toBuilder()
                 .position(null)
                 .received(null)
@@ -131,7 +131,7 @@ final class MemberPublisher {
     }
 
     /// @return false if the DCS did not respond
-    private boolean isKept(Duration ttl, Deadline by) throws InterruptedException {
+    private boolean renewSession(Duration ttl, Deadline by) throws InterruptedException {
         long at = time.nanos();
         WriteResult kept = store.keepSession(ttl, by);
         if (kept instanceof WriteResult.Unknown) {
@@ -141,8 +141,8 @@ final class MemberPublisher {
             // The session and the member key were lost. Writing the key again opens a new session.
             published = null;
         } else {
-            keptAt = at;
-            keptFor = ttl;
+            sessionRenewedAt = at;
+            sessionTtl = ttl;
         }
         return true;
     }

@@ -18,7 +18,7 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.questions.WriteAuthority;
-import io.tamada.ha.policy.questions.election.Origins;
+import io.tamada.ha.policy.questions.election.TimelineOrigins;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.questions.standby.CopiedData;
 import io.tamada.ha.policy.state.LeaseState;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A routine cycle starts with the cached state of a DCS that pushes changes. That is sufficient
 /// only for decisions that change little or nothing. Before any action that other members rely on,
-/// the state is [read again][#confirm()].
+/// the state is [read again][#rereadIfCached()].
 final class Observer {
 
     private final EngineContext context;
@@ -51,8 +51,8 @@ final class Observer {
     private final ElectionRequests electionRequests;
 
     private volatile MemberSettings me;
-    private volatile boolean leaving;
-    private volatile boolean givesUp;
+    private volatile boolean shuttingDown;
+    private volatile boolean isSteppingDownAfterFailure;
     private volatile @Nullable String site;
 
     private boolean confirmed;
@@ -104,7 +104,7 @@ final class Observer {
     /// Ensures that the DCS state was read in this cycle.
     ///
     /// @return false if it already was; true if a new observation is needed
-    boolean confirm() throws InterruptedException {
+    boolean rereadIfCached() throws InterruptedException {
         if (confirmed) {
             return false;
         }
@@ -122,7 +122,7 @@ final class Observer {
         Deadline by = deadlines.store(settings);
         long asked = context.time().nanos();
         switch (bypassCache ? context.store().read(by) : context.store().readRecent(by)) {
-            case ReadResult.Seen(ClusterView view) -> seen(view, asked);
+            case ReadResult.Seen(ClusterView view) -> acceptView(view, asked);
             case ReadResult.Unknown(String problem) -> markDcsUnreachable(problem);
         }
     }
@@ -134,8 +134,8 @@ final class Observer {
         confirmed = true;
     }
 
-    private void seen(ClusterView stored, long asked) {
-        ClusterView view = upgrades.seeing(stored);
+    private void acceptView(ClusterView stored, long asked) {
+        ClusterView view = upgrades.filterView(stored);
         store = new StoreAnswer.Seen(view);
         lastView = view;
         context.peers().expectCluster(context.scope(), view);
@@ -145,7 +145,7 @@ final class Observer {
         if (view.config() != null) {
             config = view.config().value();
         } else if (view.unreadConfig() != null) {
-            config = UnreadConfig.onto(ownConfig, view.unreadConfig());
+            config = UnreadConfig.applyTo(ownConfig, view.unreadConfig());
         }
         if (!config.equals(ownConfig) && !records.own().supersedesConfig(view, ownConfig)) {
             ownConfig = config;
@@ -212,12 +212,12 @@ final class Observer {
                         upgrade,
                         site,
                         voteState.promiseToAnother(),
-                        leaving,
+                        shuttingDown,
                         evidence,
                         memory,
                         now,
                         context.time().wall());
-        TimelineOrigin origin = upgrade.suspendsFailover() ? null : Origins.toStore(seen);
+        TimelineOrigin origin = upgrade.suspendsFailover() ? null : TimelineOrigins.toStore(seen);
         if (origin != null) {
             context.postgres().storeTimelineOrigin(origin);
         }
@@ -247,7 +247,7 @@ final class Observer {
     /// Updates the view after this member's own write was applied.
     void updateView(UnaryOperator<ClusterView> change) {
         if (store instanceof StoreAnswer.Seen(ClusterView view)) {
-            seen(change.apply(view), lastViewNanos);
+            acceptView(change.apply(view), lastViewNanos);
         }
     }
 
@@ -255,9 +255,9 @@ final class Observer {
     void remember(Memory memory) {
         leaseState = memory.lease();
         records = memory.cluster().stored();
-        context.records().keep(records);
+        context.records().save(records);
         SteppingDown down = memory.steppingDown();
-        givesUp = down != null && down.why() == SteppingDown.Why.FAILED_POSTGRES;
+        isSteppingDownAfterFailure = down != null && down.why() == SteppingDown.Why.FAILED_POSTGRES;
         renewals.record(memory.cluster().heartbeat());
     }
 
@@ -267,8 +267,8 @@ final class Observer {
     }
 
     /// Whether this leader is stepping down after a failure. Thread-safe.
-    boolean givesUp() {
-        return givesUp;
+    boolean isSteppingDownAfterFailure() {
+        return isSteppingDownAfterFailure;
     }
 
     /// Whether a change of a member key may be the leader's next renewal, whose time must be
@@ -289,7 +289,7 @@ final class Observer {
         return authority.isNone() ? null : authority.untilNanos();
     }
 
-    void use(MemberSettings value) {
+    void useMemberSettings(MemberSettings value) {
         me = value;
     }
 
@@ -307,12 +307,12 @@ final class Observer {
         return own.withTags(MemberTags.effective(settings.document(), own.name(), own.tags()));
     }
 
-    void leave() {
-        leaving = true;
+    void requestShutdown() {
+        shuttingDown = true;
     }
 
-    boolean isLeaving() {
-        return leaving;
+    boolean isShuttingDown() {
+        return shuttingDown;
     }
 
     UpgradeObserver upgrades() {

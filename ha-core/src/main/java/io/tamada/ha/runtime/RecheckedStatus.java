@@ -29,7 +29,7 @@ final class RecheckedStatus {
             LocalPostgres now = context.postgres().recheck(seen, by);
             return now == null ? last : with(last, now, null);
         }
-        if (last.postgres() instanceof LocalPostgres.Standby seen && !seen.isReplayingOwn()) {
+        if (last.postgres() instanceof LocalPostgres.Standby seen && !seen.isReplayingLocalWal()) {
             return context.postgres().recheck(seen, by) instanceof LocalPostgres.Standby now
                     ? with(
                             last,

@@ -12,20 +12,20 @@ final class RefreshRateLimiter {
     private static final int BURST = 30;
 
     /// The time at which the token bucket is full again, at one token per interval. Written only by the HA loop.
-    private volatile long paidNanos;
+    private volatile long bucketFullNanos;
 
     RefreshRateLimiter(long now) {
-        paidNanos = now;
+        bucketFullNanos = now;
     }
 
     /// Records a cycle, whatever triggered it.
     void recordCycle(long now) {
-        long debt = Math.max(paidNanos - now, 0) + INTERVAL_NANOS;
-        paidNanos = now + Math.min(debt, BURST * INTERVAL_NANOS);
+        long debt = Math.max(bucketFullNanos - now, 0) + INTERVAL_NANOS;
+        bucketFullNanos = now + Math.min(debt, BURST * INTERVAL_NANOS);
     }
 
     /// Returns the earliest time at which a request may trigger another cycle.
     long nextNanos() {
-        return paidNanos - (BURST - 1) * INTERVAL_NANOS;
+        return bucketFullNanos - (BURST - 1) * INTERVAL_NANOS;
     }
 }

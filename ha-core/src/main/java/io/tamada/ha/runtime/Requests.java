@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Passes operator requests from the calling threads to the HA loop.
 final class Requests {
 
-    private static final int MOST = 16;
+    private static final int PENDING_MAX = 16;
     private static final Duration CHECKS_MAX = Duration.ofSeconds(5);
     private static final OperatorRequest.Outcome STOPPING =
             refused(OperatorRequest.Reason.STOPPING, "the agent is shutting down");
@@ -37,7 +37,7 @@ final class Requests {
         if (closed) {
             return CompletableFuture.completedFuture(STOPPING);
         }
-        if (waiting.size() >= MOST) {
+        if (waiting.size() >= PENDING_MAX) {
             String text = "too many requests are pending; try again later";
             return CompletableFuture.completedFuture(refused(OperatorRequest.Reason.BUSY, text));
         }

@@ -40,43 +40,43 @@ final class RoleAnnouncer {
     /// Called with each decision, before it is executed. A primary whose key has vanished keeps its
     /// role while it tries to reacquire the key.
     void decided(Observation seen, Step step) {
-        boolean entitled = isEntitled();
+        boolean hasAuthority = hasWriteAuthority();
         if (releases(step.decision())
-                || (!entitled
+                || (!hasAuthority
                         && (step.decision() instanceof Decision.Fence
                                 || !seen.postgres().mayAcceptWrites()))) {
             if (!step.memory().bootstrap().isRunning()) {
-                lost(step.says());
+                announceLoss(step.says());
             }
-        } else if (entitled) {
+        } else if (hasAuthority) {
             context.postgres().announceRole(true);
         }
     }
 
     /// Called when the lease or failsafe consent is about to expire. Thread-safe.
-    void expires() {
-        lost("the leader lease could not be renewed in time");
+    void onExpiring() {
+        announceLoss("the leader lease could not be renewed in time");
     }
 
     /// Called when the engine terminates. The server may keep running for the next agent, so only
     /// the listeners are told.
     void agentEnds() {
-        tell(false, null, "the agent has terminated");
+        announce(false, null, "the agent has terminated");
     }
 
     /// Announces the state at the end of an HA cycle.
     void cycleEnded(MemberRole observed, String decision) {
-        tell(isEntitled(), observed, decision);
+        announce(hasWriteAuthority(), observed, decision);
     }
 
-    private void lost(String why) {
-        tell(false, null, why);
+    private void announceLoss(String why) {
+        announce(false, null, why);
         if (!staysPrimary()) {
             context.postgres().announceRole(false);
         }
     }
 
-    private boolean isEntitled() {
+    private boolean hasWriteAuthority() {
         return observer.authority()
                         .remainingAt(context.time().nanos())
                         .compareTo(LeaseMargins.GUARD)
@@ -92,11 +92,11 @@ final class RoleAnnouncer {
     }
 
     /// @param observed null if the server has not been probed again
-    private void tell(boolean entitled, @Nullable MemberRole observed, String why) {
+    private void announce(boolean hasAuthority, @Nullable MemberRole observed, String why) {
         synchronized (this) {
             // The lease renewer may have announced the loss since the caller checked.
-            boolean now = entitled && isEntitled();
-            MemberRole next = announced(now, observed == null ? role : observed);
+            boolean now = hasAuthority && hasWriteAuthority();
+            MemberRole next = roleToAnnounce(now, observed == null ? role : observed);
             if (next != role) {
                 events.add(new HaEvent.RoleChanged(context.time().wall(), role, next));
             }
@@ -114,8 +114,8 @@ final class RoleAnnouncer {
 
     /// Returns the role to announce. Without a lease or failsafe consent that is never a leading role, even if the
     /// server is still a primary.
-    private MemberRole announced(boolean entitled, MemberRole observed) {
-        if (entitled || staysPrimary()) {
+    private MemberRole roleToAnnounce(boolean hasAuthority, MemberRole observed) {
+        if (hasAuthority || staysPrimary()) {
             return observed;
         }
         if (observed.isPrimary()) {

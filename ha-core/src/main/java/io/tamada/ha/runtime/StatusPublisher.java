@@ -125,7 +125,7 @@ final class StatusPublisher {
         cyclesStarted.incrementAndGet();
     }
 
-    private void show(HaStatus now) {
+    private void publishSnapshot(HaStatus now) {
         status = now;
         cyclePublished = cyclesStarted.get();
         waiting.forEach(signal -> signal.post(WakeReason.REQUEST));
@@ -150,7 +150,7 @@ final class StatusPublisher {
                 new StatusSnapshots.CycleEnd(
                         context.time().nanos(), nextCycleNanos, times, generation);
         HaStatus now = snapshots.of(seen, step, end);
-        show(now);
+        publishSnapshot(now);
         roles.cycleEnded(now.role(), now.decision());
         publishKey(now, seen, step);
         changes.cycleEnded(now);
@@ -204,14 +204,14 @@ final class StatusPublisher {
     /// and Kubernetes Services follow the member key, so a promotion is published there too.
     ///
     /// Callers that wait for the end of a cycle keep waiting, and no position is reported as final.
-    void showChange(Observation seen, Step step) throws InterruptedException {
+    void publishRoleChange(Observation seen, Step step) throws InterruptedException {
         HaStatus before = status;
         boolean leads = snapshots.expiryNanos(step) != null;
-        if (leads != (before.leaseEdgeNanos() != null)
-                || !snapshots.shown(seen).getClass().equals(before.postgres().getClass())) {
+        if (leads != (before.leaseExpiryNanos() != null)
+                || !snapshots.reportedPostgres(seen).getClass().equals(before.postgres().getClass())) {
             var end =
                     new StatusSnapshots.CycleEnd(
-                            before.turnAtNanos(), before.nextTurnNanos(), before.turnTimes(), null);
+                            before.cycleEndNanos(), before.nextCycleNanos(), before.turnTimes(), null);
             status = snapshots.of(seen, step, end);
             if (seen.lease() != null
                     && seen.task() instanceof TaskView.Ended(PostgresTask.Promote _, var result)

@@ -16,7 +16,7 @@ import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Step;
 import io.tamada.ha.policy.TaskView;
-import io.tamada.ha.policy.questions.election.Obstacles;
+import io.tamada.ha.policy.questions.election.PromotionObstacles;
 import io.tamada.ha.policy.questions.standby.ReadFitness;
 import io.tamada.ha.policy.state.Heartbeat;
 import io.tamada.ha.port.PostgresTask;
@@ -76,8 +76,8 @@ final class StatusSnapshots {
         long now = context.time().nanos();
         return HaStatus.builder(context.scope(), observer.me(), observer.settings())
                 .viewAtNanos(now)
-                .turnAtNanos(now)
-                .nextTurnNanos(now)
+                .cycleEndNanos(now)
+                .nextCycleNanos(now)
                 .build();
     }
 
@@ -92,7 +92,7 @@ final class StatusSnapshots {
     /// @param generation null unless the position was final
     record CycleEnd(long atNanos, long nextNanos, TurnTimes times, @Nullable String generation) {}
 
-    LocalPostgres shown(Observation seen) {
+    LocalPostgres reportedPostgres(Observation seen) {
         return seen.upgrade().suspendsFailover()
                 ? SuspendedStatus.postgres(seen)
                 : observer.postgres();
@@ -101,7 +101,7 @@ final class StatusSnapshots {
     HaStatus of(Observation seen, Step step, CycleEnd last) {
         Memory memory = step.memory();
         boolean suspended = seen.upgrade().suspendsFailover();
-        LocalPostgres postgres = shown(seen);
+        LocalPostgres postgres = reportedPostgres(seen);
         // In maintenance mode the agent does not demote a primary that an operator has stopped.
         boolean crashed = postgres instanceof LocalPostgres.Stopped stopped && stopped.crashed();
         boolean keepsRole = seen.lease() != null || (seen.settings().paused() && crashed);
@@ -109,7 +109,7 @@ final class StatusSnapshots {
         Tags inForce =
                 suspended
                         ? SuspendedStatus.tags(seen.me().tags(), memory.upgrade())
-                        : memory.standby().stream().inForce(seen.me().tags());
+                        : memory.standby().stream().effectiveTags(seen.me().tags());
         if (seen.facts().refusesQueries() || (!suspended && ReadFitness.isUnfit(seen, memory))) {
             Map<String, Object> withoutReads = new LinkedHashMap<>(inForce.all());
             withoutReads.put("noloadbalance", true);
@@ -118,8 +118,8 @@ final class StatusSnapshots {
         Tags tags =
                 memory.requests().syncDutyReleasedAtNanos() == null
                         ? inForce
-                        : inForce.withoutSyncDuty();
-        Set<PromotionObstacle> obstacles = suspended ? Set.of() : Obstacles.of(seen, memory);
+                        : inForce.withNoSync();
+        Set<PromotionObstacle> obstacles = suspended ? Set.of() : PromotionObstacles.of(seen, memory);
         TaskView task = tasks.view();
         if (task instanceof TaskView.Running(PostgresTask.Reinitialize _, _, _)) {
             alarms.copyBegins();
@@ -145,12 +145,12 @@ final class StatusSnapshots {
                 .systemId(postgres.systemId())
                 .pendingRestart(server == null ? PendingRestart.NONE : server.pendingRestart())
                 .scheduledRestart(memory.requests().scheduledRestart())
-                .leaseEdgeNanos(expiryNanos(step))
+                .leaseExpiryNanos(expiryNanos(step))
                 .leaderRenewedNanos(heartbeat == null ? null : heartbeat.firstSeenNanos())
                 .failsafeActive(
                         memory.lease().consentUntilNanos() != 0
-                                || (seen.view() == null && seen.bindingPromise() != null))
-                .watchdogFailed(suspended || Obstacles.exclude(obstacles))
+                                || (seen.view() == null && seen.unexpiredConsent() != null))
+                .watchdogFailed(suspended || PromotionObstacles.reportAsWatchdogFailed(obstacles))
                 .alarm(Alarms.text(current))
                 .generation(suspended ? null : last.generation())
                 .task(
@@ -162,8 +162,8 @@ final class StatusSnapshots {
                 .taskDetail(suspended ? memory.upgrade().activity().text() : tasks.detail())
                 .rule(step.decision().rule().label())
                 .decision(step.says())
-                .turnAtNanos(last.atNanos())
-                .nextTurnNanos(last.nextNanos())
+                .cycleEndNanos(last.atNanos())
+                .nextCycleNanos(last.nextNanos())
                 .decisionsByRule(journal.counts())
                 .turnTimes(last.times())
                 .lineage(

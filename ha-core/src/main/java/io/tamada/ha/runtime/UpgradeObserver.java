@@ -40,7 +40,7 @@ final class UpgradeObserver {
 
     /// Reads the upgrade record from a view of the DCS. Returns the view without the timelines and positions of members
     /// that have the other major version.
-    ClusterView seeing(ClusterView view) {
+    ClusterView filterView(ClusterView view) {
         cluster = view.systemId();
         if (control != null && !Objects.equals(view.upgrade(), stored)) {
             stored = view.upgrade();
@@ -51,15 +51,15 @@ final class UpgradeObserver {
         }
         List<MemberStatus> outsiders =
                 view.members().values().stream()
-                        .filter(member -> isOutsider(member.name()))
+                        .filter(member -> hasOtherVersion(member.name()))
                         .map(UpgradeObserver::withoutData)
                         .toList();
         return outsiders.isEmpty() ? view : view.toBuilder().members(outsiders).build();
     }
 
-    private boolean isOutsider(MemberName name) {
+    private boolean hasOtherVersion(MemberName name) {
         UpgradeRecord known = record;
-        return known != null && !name.equals(me) && known.isOutsider(name);
+        return known != null && !name.equals(me) && known.mayHaveOtherVersion(name);
     }
 
     private static MemberStatus withoutData(MemberStatus member) {
@@ -81,10 +81,10 @@ final class UpgradeObserver {
     }
 
     /// Returns the responses of peers, in which members with the other major version appear to have no data.
-    Map<MemberName, PeerAnswer> hearing(Map<MemberName, PeerAnswer> answers) {
+    Map<MemberName, PeerAnswer> filterAnswers(Map<MemberName, PeerAnswer> answers) {
         Map<MemberName, PeerAnswer> all = new HashMap<>(answers);
         all.replaceAll((name, answer) ->
-                isOutsider(name)
+                hasOtherVersion(name)
                         ? new PeerAnswer.Silent("it has data of another major version", true)
                         : answer);
         return all;

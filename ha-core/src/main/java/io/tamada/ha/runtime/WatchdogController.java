@@ -19,7 +19,7 @@ final class WatchdogController {
 
     /// Whether a promotion request may be pending in PostgreSQL. Such a request outlives its task and the agent that
     /// issued it.
-    private boolean promotionMayStand = true;
+    private boolean promotionMayBePending = true;
 
     WatchdogController(Watchdog watchdog) {
         this.watchdog = watchdog;
@@ -30,25 +30,25 @@ final class WatchdogController {
     /// which the watchdog is armed first. Once armed for that, it stays armed for the rest of the
     /// cycle.
     void update(Observation seen) {
-        promotionMayStand = mayStand(seen);
-        if ((isHarmless(seen) && !wasJustArmed(seen)) || seen.settings().paused()) {
+        promotionMayBePending = mayPromotionBePending(seen);
+        if ((cannotAcceptWrites(seen) && !wasJustArmed(seen)) || seen.settings().paused()) {
             watchdog.disable();
         } else {
-            watchdog.engineTurns();
+            watchdog.onCycle();
         }
     }
 
     /// Handles the last observation before the agent exits. No later cycle can disarm the watchdog.
     void beforeExit(Observation seen) {
-        if (isHarmless(seen)) {
+        if (cannotAcceptWrites(seen)) {
             watchdog.disable();
         }
     }
 
-    private boolean isHarmless(Observation seen) {
+    private boolean cannotAcceptWrites(Observation seen) {
         return !seen.postgres().mayAcceptWrites()
                 && !mayBecomeWritable(seen.task())
-                && !promotionMayStand;
+                && !promotionMayBePending;
     }
 
     private static boolean wasJustArmed(Observation seen) {
@@ -63,14 +63,14 @@ final class WatchdogController {
 
     /// A promotion request remains possible until the server stops or the DCS shows that this
     /// member is not the leader, which implies that the server was stopped.
-    private boolean mayStand(Observation seen) {
+    private boolean mayPromotionBePending(Observation seen) {
         boolean ordered =
-                seen.runs(PostgresTask.Promote.class)
+                seen.isTaskRunning(PostgresTask.Promote.class)
                         || seen.task() instanceof TaskView.Ended(PostgresTask.Promote _, _);
         boolean leads =
                 !(seen.store() instanceof StoreAnswer.Seen(ClusterView view))
                         || view.leader().isHeldBy(seen.me().name());
-        return ordered || (promotionMayStand && leads && seen.postgres().isUp());
+        return ordered || (promotionMayBePending && leads && seen.postgres().isUp());
     }
 
     /// Extends the watchdog for a primary that runs by failsafe consent.

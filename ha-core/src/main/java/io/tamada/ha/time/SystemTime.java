@@ -75,10 +75,10 @@ public final class SystemTime implements TimeSource {
 
     /// The system clocks for code that does not measure a lease. This clock does not count the time for which the host
     /// is suspended, but it needs no native access, which is slow to initialize and makes the JVM warn.
-    public static final class Brief implements TimeSource {
+    public static final class WithoutSuspendTime implements TimeSource {
 
         /// Creates a time source.
-        public Brief() {}
+        public WithoutSuspendTime() {}
 
         @Override
         public long nanos() {

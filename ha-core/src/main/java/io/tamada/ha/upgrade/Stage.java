@@ -24,7 +24,7 @@ public enum Stage {
     RECOVERING;
 
     /// Whether the data directory has one complete version, or nothing.
-    public boolean isWhole() {
+    public boolean isConsistent() {
         return isUnchanged() || this == SWAPPED || this == JOINED;
     }
 

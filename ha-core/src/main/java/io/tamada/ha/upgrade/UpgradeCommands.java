@@ -64,7 +64,7 @@ public record UpgradeCommands(
         if (phase == Phase.ROLLED_BACK) {
             return new Accepted(record);
         }
-        MemberName next = wayBack();
+        MemberName next = rollbackLeader();
         if (phase == Phase.REVERTING
                 && (successorCanTakeOver() || Objects.equals(next, record.successor()))) {
             return takeover(record, assumeStopped);
@@ -89,7 +89,7 @@ public record UpgradeCommands(
 
     /// Returns the member that would lead after a rollback; null if there is none. The held standby is preferred,
     /// because any other may lose its old data at any moment while a primary runs.
-    private @Nullable MemberName wayBack() {
+    private @Nullable MemberName rollbackLeader() {
         MemberName held = record.plan().held();
         if (held != null && offer(held).old() != null) {
             return held;
@@ -105,7 +105,7 @@ public record UpgradeCommands(
     public Result finish(boolean assumeStopped) {
         Phase phase = record.phase();
         if (phase.isUpgraded()) {
-            return giveUpWayBack();
+            return giveUpRollback();
         }
         if (phase == Phase.RESUMING && successorCanTakeOver()) {
             return takeover(record, assumeStopped);
@@ -120,12 +120,12 @@ public record UpgradeCommands(
                 : takeover(record.resumingWith(next), assumeStopped);
     }
 
-    private Result giveUpWayBack() {
-        boolean hasWayBack =
+    private Result giveUpRollback() {
+        boolean canRollBack =
                 record.phase() == Phase.UPGRADED
                         && record.plan().roles().keySet().stream()
                                 .anyMatch(name -> record.progressOf(name) != Progress.LINKED);
-        if (hasWayBack && !hasPrimary()) {
+        if (canRollBack && !hasPrimary()) {
             return new Refused("The way back is kept while the new version has no running primary");
         }
         if (settings.paused()) {
@@ -133,12 +133,12 @@ public record UpgradeCommands(
                     "The cluster is paused, so the held standby would not start; run tamadactl resume");
         }
         List<MemberName> behind = notUpgraded(record, view);
-        return hasWayBack && !behind.isEmpty()
+        return canRollBack && !behind.isEmpty()
                 ? new Refused(
                         "The way back is kept until "
                                 + behind
                                 + " have a commit of the new version; wait for them, repair them or stop them")
-                : new Accepted(record.in(Phase.FINISHED));
+                : new Accepted(record.withPhase(Phase.FINISHED));
     }
 
     /// Returns the members that are present and have not written or replayed a commit of the new
@@ -147,7 +147,7 @@ public record UpgradeCommands(
         return view.members().values().stream()
                 .filter(member -> record.plan().roleOf(member.name()) != Role.HOLD)
                 .filter(member ->
-                        record.isOutsider(member.name())
+                        record.mayHaveOtherVersion(member.name())
                                 || !member.isRunning()
                                 || !(member.isPrimary()
                                         ? record.firstCommit() != null || record.analyzed()

@@ -219,7 +219,7 @@ public record UpgradeRecord(
 
     /// Whether the member may still have data of the other version, so that its timeline and WAL
     /// position mean nothing to the cluster.
-    public boolean isOutsider(MemberName name) {
+    public boolean mayHaveOtherVersion(MemberName name) {
         return phase.isUpgraded()
                 ? plan.roles().containsKey(name) && progressOf(name).isBeforeUpgrade()
                 : phase == Phase.ROLLED_BACK
@@ -240,7 +240,7 @@ public record UpgradeRecord(
                 && (firstCommit == null ? analyzed : !position.isBefore(firstCommit));
     }
 
-    public UpgradeRecord in(Phase next) {
+    public UpgradeRecord withPhase(Phase next) {
         return changed(draft -> draft.phase = next);
     }
 
@@ -249,11 +249,11 @@ public record UpgradeRecord(
     }
 
     public UpgradeRecord converting(Checkpoint shutdown) {
-        return changed(draft -> draft.checkpoint = shutdown).in(Phase.CONVERTING);
+        return changed(draft -> draft.checkpoint = shutdown).withPhase(Phase.CONVERTING);
     }
 
     public UpgradeRecord opening(SystemId upgraded) {
-        return changed(draft -> draft.newId = upgraded).in(Phase.OPENING);
+        return changed(draft -> draft.newId = upgraded).withPhase(Phase.OPENING);
     }
 
     public UpgradeRecord committed(Lsn position) {
@@ -265,18 +265,18 @@ public record UpgradeRecord(
     }
 
     /// Appends advice for the operator to the note.
-    public UpgradeRecord advising(String advice) {
+    public UpgradeRecord withAdvice(String advice) {
         String separator = note.isEmpty() || advice.isEmpty() ? "" : "; ";
         return changed(draft -> draft.note = note + separator + advice);
     }
 
     public UpgradeRecord analyzed(String advice) {
-        return advising(advice).changed(draft -> draft.analyzed = true);
+        return withAdvice(advice).changed(draft -> draft.analyzed = true);
     }
 
     /// Gives up an upgrade that is still [tentative][Phase#isTentative()].
     public UpgradeRecord abandoned(String reason) {
-        return changed(draft -> draft.note = reason).in(Phase.ROLLED_BACK);
+        return changed(draft -> draft.note = reason).withPhase(Phase.ROLLED_BACK);
     }
 
     public UpgradeRecord revertingTo(MemberName next, String reason) {
@@ -285,7 +285,7 @@ public record UpgradeRecord(
                     draft.successor = next;
                     draft.note = reason;
                 })
-                .in(Phase.REVERTING);
+                .withPhase(Phase.REVERTING);
     }
 
     public UpgradeRecord resumingWith(MemberName next) {
@@ -294,14 +294,14 @@ public record UpgradeRecord(
                     draft.firstCommit = null;
                     draft.analyzed = false;
                 })
-                .in(Phase.RESUMING);
+                .withPhase(Phase.RESUMING);
     }
 
     /// Ends a takeover.
     public UpgradeRecord takenOver() {
         return phase == Phase.REVERTING
-                ? in(Phase.ROLLED_BACK)
-                : withoutProgress().in(Phase.FINISHED);
+                ? withPhase(Phase.ROLLED_BACK)
+                : withoutProgress().withPhase(Phase.FINISHED);
     }
 
     /// Resets the progress of all members, because one that stopped for an earlier takeover may be running again.

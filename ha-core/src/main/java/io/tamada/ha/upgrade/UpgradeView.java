@@ -41,7 +41,7 @@ public record UpgradeView(
                 || local.error() != null
                 || !local.stage().isSettled()
                 || (run != null && !run.step.task().isBackground())
-                || (local.stage() == Stage.JOINED && isUndone())) {
+                || (local.stage() == Stage.JOINED && isRolledBack())) {
             return true;
         }
         return record != null
@@ -61,7 +61,7 @@ public record UpgradeView(
 
     /// Whether the locally recorded upgrade was rolled back. A later attempt that starts from the same system
     /// identifier implies that too.
-    public boolean isUndone() {
+    public boolean isRolledBack() {
         LocalState.Work work = local.work();
         return work != null
                 && record != null

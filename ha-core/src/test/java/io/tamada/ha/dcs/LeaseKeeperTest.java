@@ -51,22 +51,22 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void the_edge_counts_from_before_the_request_less_a_thousandth() throws Exception {
+    void expiry_is_measured_from_before_the_request_and_allows_for_clock_drift() throws Exception {
         answers(granted(TTL), Duration.ofSeconds(3));
         acquire();
-        assertThat(held().edgeNanos()).isEqualTo(start + Duration.ofMillis(29_970).toNanos());
+        assertThat(held().expiryNanos()).isEqualTo(start + Duration.ofMillis(29_970).toNanos());
         assertThat(held().remainingAt(clock.nanos())).isEqualTo(Duration.ofMillis(26_970));
     }
 
     @Test
-    void what_the_store_granted_counts_and_not_what_was_asked_for() throws Exception {
+    void expiry_uses_the_granted_ttl_and_not_the_requested_one() throws Exception {
         answers(granted(Duration.ofSeconds(10)));
         acquire();
-        assertThat(held().edgeNanos()).isEqualTo(start + Duration.ofMillis(9_990).toNanos());
+        assertThat(held().expiryNanos()).isEqualTo(start + Duration.ofMillis(9_990).toNanos());
     }
 
     @Test
-    void past_its_edge_a_lease_is_not_held() throws Exception {
+    void an_expired_lease_is_not_held() throws Exception {
         answers(granted(TTL));
         acquire();
         HeldLease lease = held();
@@ -78,7 +78,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void an_answer_that_comes_after_the_edge_grants_nothing() throws Exception {
+    void a_response_that_arrives_after_the_expiry_grants_nothing() throws Exception {
         answers(granted(TTL), Duration.ofSeconds(30));
         assertThat(acquire()).isInstanceOf(LeaseResult.Granted.class);
         assertThat(keeper.current()).isNull();
@@ -101,11 +101,11 @@ class LeaseKeeperTest {
     void an_unknown_renewal_changes_nothing() throws Exception {
         answers(granted(TTL));
         acquire();
-        long expiry = held().edgeNanos();
+        long expiry = held().expiryNanos();
         clock.advance(Duration.ofSeconds(10));
         answers(new LeaseResult.Unknown("timeout"));
         keeper.renew(by());
-        assertThat(held().edgeNanos()).isEqualTo(expiry);
+        assertThat(held().expiryNanos()).isEqualTo(expiry);
         assertThat(keeper.wasRefused()).isFalse();
         assertThat(keeper.renewalDueNanos()).isEqualTo(start + Duration.ofSeconds(10).toNanos());
     }
@@ -119,14 +119,14 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void a_renewal_moves_the_edge_and_the_old_proof_learns_of_it() throws Exception {
+    void a_renewal_extends_the_expiry_and_keeps_the_earlier_lease_object_valid() throws Exception {
         answers(granted(TTL));
         acquire();
         HeldLease old = held();
         clock.advance(Duration.ofSeconds(20));
         answers(granted(TTL), Duration.ofSeconds(1));
         keeper.renew(by());
-        assertThat(held().edgeNanos())
+        assertThat(held().expiryNanos())
                 .isEqualTo(start + Duration.ofMillis(20_000 + 29_970).toNanos());
         clock.advance(Duration.ofSeconds(15));
         assertThat(old.remainingAt(clock.nanos())).isNegative();
@@ -134,7 +134,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void a_lease_of_another_session_does_not_renew_an_old_proof() throws Exception {
+    void a_lease_of_another_session_does_not_revive_an_earlier_lease_object() throws Exception {
         answers(granted(TTL));
         acquire();
         HeldLease old = held();
@@ -144,7 +144,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void aLeaseThatARenewalMovesToAnotherSessionIsStillHeld() throws Exception {
+    void a_lease_that_a_renewal_moves_to_another_session_is_still_held() throws Exception {
         answers(granted(TTL));
         acquire();
         HeldLease old = held();
@@ -157,7 +157,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void aLeaseThatIsRequestedAgainWhileItIsHeldIsStillHeld() throws Exception {
+    void a_lease_that_is_requested_again_while_it_is_held_is_still_held() throws Exception {
         answers(granted(TTL));
         acquire();
         HeldLease old = held();
@@ -170,7 +170,7 @@ class LeaseKeeperTest {
 
     /// The session also owns the member key, so it outlasts the leader key.
     @Test
-    void aLeaseThatWasLostIsNotRestoredByAnotherOfTheSameSession() throws Exception {
+    void a_lease_that_was_lost_is_not_restored_by_another_of_the_same_session() throws Exception {
         answers(granted(TTL));
         acquire();
         HeldLease old = held();
@@ -194,7 +194,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void a_longer_ttl_counts_once_it_is_granted() throws Exception {
+    void a_longer_ttl_takes_effect_once_it_is_granted() throws Exception {
         answers(granted(TTL));
         acquire();
         keeper.useTtl(TTL.multipliedBy(10));
@@ -202,7 +202,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void asking_for_a_shorter_ttl_brings_the_edge_forward_even_if_no_answer_comes()
+    void requesting_a_shorter_ttl_shortens_the_lease_even_without_a_response()
             throws Exception {
         answers(granted(TTL));
         acquire();
@@ -210,23 +210,23 @@ class LeaseKeeperTest {
         clock.advance(Duration.ofSeconds(1));
         answers(new LeaseResult.Unknown("timeout"));
         keeper.renew(by());
-        assertThat(held().edgeNanos()).isEqualTo(start + Duration.ofMillis(10_990).toNanos());
+        assertThat(held().expiryNanos()).isEqualTo(start + Duration.ofMillis(10_990).toNanos());
     }
 
     @Test
-    void asking_for_a_shorter_ttl_never_moves_the_edge_back() throws Exception {
+    void requesting_a_shorter_ttl_never_extends_the_lease() throws Exception {
         answers(granted(TTL));
         acquire();
-        long expiry = held().edgeNanos();
+        long expiry = held().expiryNanos();
         keeper.useTtl(Duration.ofSeconds(29));
         clock.advance(Duration.ofSeconds(20));
         answers(new LeaseResult.Unknown("timeout"));
         keeper.renew(by());
-        assertThat(held().edgeNanos()).isEqualTo(expiry);
+        assertThat(held().expiryNanos()).isEqualTo(expiry);
     }
 
     @Test
-    void from_the_moment_of_its_release_a_lease_is_not_believed() throws Exception {
+    void a_lease_is_not_held_once_its_release_has_begun() throws Exception {
         answers(granted(TTL));
         acquire();
         HeldLease lease = held();
@@ -239,7 +239,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void an_abandoned_lease_is_not_believed_and_the_store_is_not_told() throws Exception {
+    void abandoning_a_lease_ends_it_locally_without_a_dcs_request() throws Exception {
         answers(granted(TTL));
         acquire();
         keeper.abandon();
@@ -314,7 +314,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void a_request_waits_for_a_renewal_no_longer_than_it_may_take() throws Exception {
+    void a_request_waits_for_a_running_renewal_only_until_its_deadline() throws Exception {
         answers(granted(TTL));
         acquire();
         duringRenewal(() -> {

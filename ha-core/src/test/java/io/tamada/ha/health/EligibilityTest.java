@@ -60,7 +60,7 @@ class EligibilityTest {
     }
 
     @Test
-    void theLagLimitIsInclusive() {
+    void the_lag_limit_is_inclusive() {
         assertThat(objections(Map.of(), at(5_000_000 - 1_048_576, Timeline.of(2)))).isEmpty();
         assertThat(objections(Map.of(), at(5_000_000 - 1_048_577, Timeline.of(2))))
                 .extracting(Objection::reason)
@@ -68,7 +68,7 @@ class EligibilityTest {
     }
 
     @Test
-    void everyObjectionIsReported() {
+    void every_objection_is_reported() {
         view.member(MemberStatus.builder(B).build())
                 .sync(SyncState.of(MemberName.of("a"), List.of(), 0));
         PeerAnswer answer =
@@ -95,7 +95,7 @@ class EligibilityTest {
     }
 
     @Test
-    void anUnknownTimelineMattersOnlyWithCheckTimeline() {
+    void an_unknown_timeline_matters_only_with_check_timeline() {
         assertThat(objections(Map.of(), at(5_000_000, null))).isEmpty();
         assertThat(objections(Map.of("check_timeline", true), at(5_000_000, null)))
                 .containsExactly(
@@ -105,7 +105,7 @@ class EligibilityTest {
     }
 
     @Test
-    void commitsAfterASecondRecoveryToAnEarlierPointNeedItsTimeline() {
+    void commits_after_a_second_recovery_to_an_earlier_point_need_its_timeline() {
         view.history(
                         new TimelineHistory(
                                 List.of(
@@ -122,7 +122,7 @@ class EligibilityTest {
     }
 
     @Test
-    void aStandbyClusterIgnoresTheHistory() {
+    void a_standby_cluster_ignores_the_history() {
         assertThat(
                         objections(
                                 Map.of("standby_cluster", Map.of("host", "source")),
@@ -131,7 +131,7 @@ class EligibilityTest {
     }
 
     @Test
-    void onlyAMemberTaggedNostreamMayLiveOnTheArchive() {
+    void archive_recovery_counts_as_receiving_wal_only_with_nostream() {
         MemberStatus.Builder restoring =
                 MemberStatus.builder(B).replicationState("in archive recovery");
         assertThat(Eligibility.receivesWal(restoring.build())).isFalse();

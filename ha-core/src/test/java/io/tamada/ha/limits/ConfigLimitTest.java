@@ -17,12 +17,12 @@ class ConfigLimitTest {
     }
 
     @Test
-    void fiveThousandAccessRulesFit() {
+    void five_thousand_access_rules_fit() {
         assertThat(ConfigLimit.objection(ConfigDocument.EMPTY, withRules(5_000))).isNull();
     }
 
     @Test
-    void textCountsWithTheEscapesThatTheDcsStores() {
+    void text_counts_with_the_escapes_that_the_dcs_stores() {
         assertThat(objectionTo("e".repeat(490_000))).isNull();
         assertThat(objectionTo("\"".repeat(260_000))).contains("exceed");
         assertThat(objectionTo("€".repeat(80_000))).isNull();
@@ -30,7 +30,7 @@ class ConfigLimitTest {
     }
 
     @Test
-    void itIsNestedNoDeeperThanAFileMayBe() {
+    void the_configuration_has_the_same_depth_limit_as_a_file() {
         String deepest = "a" + ".a".repeat(Input.DEPTH_MAX - 1);
         ConfigDocument empty = ConfigDocument.EMPTY;
 
@@ -44,7 +44,7 @@ class ConfigLimitTest {
     }
 
     @Test
-    void oneThatIsTooLargeCanBePausedAndShrunkButCannotGrow() {
+    void an_oversized_configuration_can_be_paused_and_shrunk_but_cannot_grow() {
         ConfigDocument large = withRules(12_000);
 
         assertThat(
@@ -56,7 +56,7 @@ class ConfigLimitTest {
     }
 
     @Test
-    void noChangeMakesALargeOneUnreadable() {
+    void no_change_makes_a_large_configuration_unreadable() {
         ConfigDocument empty = ConfigDocument.EMPTY;
         ConfigDocument largest = empty.with("a", Collections.nCopies(59_996, 1));
 
@@ -69,15 +69,15 @@ class ConfigLimitTest {
     }
 
     @Test
-    void anUnreadOneBeginsAPauseButNeverEndsIt() {
+    void an_unreadable_configuration_can_begin_a_pause_but_not_end_it() {
         ConfigDocument running = ConfigDocument.of(Map.of("ttl", 20));
         ConfigDocument paused = running.with("pause", true);
         ConfigDocument empty = ConfigDocument.EMPTY;
 
-        assertThat(UnreadConfig.onto(running, empty.with("pause", true))).isEqualTo(paused);
-        assertThat(UnreadConfig.onto(paused, empty.with("pause", false))).isEqualTo(paused);
-        assertThat(UnreadConfig.onto(paused, empty)).isEqualTo(paused);
-        assertThat(UnreadConfig.onto(running, empty.with("synchronous_mode", "quorum")))
+        assertThat(UnreadConfig.applyTo(running, empty.with("pause", true))).isEqualTo(paused);
+        assertThat(UnreadConfig.applyTo(paused, empty.with("pause", false))).isEqualTo(paused);
+        assertThat(UnreadConfig.applyTo(paused, empty)).isEqualTo(paused);
+        assertThat(UnreadConfig.applyTo(running, empty.with("synchronous_mode", "quorum")))
                 .isEqualTo(running.with("synchronous_mode", "quorum"));
     }
 }

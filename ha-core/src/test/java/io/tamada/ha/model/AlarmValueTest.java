@@ -15,12 +15,12 @@ class AlarmValueTest {
                     .since(Instant.parse("2026-01-02T03:04:05Z"));
 
     @Test
-    void theDocumentIsReadBack() {
+    void the_document_is_read_back() {
         assertThat(Alarm.parse(List.of(DIVERGED.document()))).containsExactly(DIVERGED);
     }
 
     @Test
-    void unknownAndMalformedEntriesDoNotHideAnAlarm() {
+    void unknown_and_malformed_entries_do_not_hide_an_alarm() {
         Object written =
                 List.of(7, Map.of("code", "new_kind", "severity", "fatal", "since", "then"));
         assertThat(Alarm.parse(written))

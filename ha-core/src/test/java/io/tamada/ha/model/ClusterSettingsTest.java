@@ -42,7 +42,7 @@ class ClusterSettingsTest {
     }
 
     @Test
-    void a_profile_gives_the_timings_that_are_not_given_themselves() {
+    void a_profile_supplies_the_timings_that_are_not_set() {
         assertThat(with("profile", "fast").timings()).isEqualTo(timings(5, 1, 2));
         assertThat(with("profile", "WAN").timings()).isEqualTo(timings(60, 10, 20));
         assertThat(with("profile", "default").timings()).isEqualTo(HaTimings.DEFAULT);
@@ -57,7 +57,7 @@ class ClusterSettingsTest {
     }
 
     @Test
-    void every_profile_holds_without_a_change() {
+    void no_profile_needs_its_timings_adjusted() {
         for (TimingProfile profile : TimingProfile.values()) {
             assertThat(with("profile", profile.word()).problems()).isEmpty();
         }
@@ -84,7 +84,7 @@ class ClusterSettingsTest {
     }
 
     @Test
-    void old_names_count_where_the_new_ones_are_absent() {
+    void legacy_names_apply_if_the_new_ones_are_absent() {
         assertThat(with("master_start_timeout", 7).primaryStartTimeout())
                 .isEqualTo(Duration.ofSeconds(7));
         ClusterSettings both =
@@ -111,7 +111,7 @@ class ClusterSettingsTest {
         "failsafe_mode, sometimes",
         "check_timeline, 2"
     })
-    void what_can_not_be_understood_is_named_and_the_default_used(String key, String value) {
+    void an_invalid_value_is_reported_and_the_default_is_used(String key, String value) {
         ClusterSettings s = with(key, value);
         assertThat(s.problems()).hasSize(1).first().asString().contains(key, value);
         assertThat(s.timings()).isEqualTo(HaTimings.DEFAULT);
@@ -121,7 +121,7 @@ class ClusterSettingsTest {
     }
 
     @Test
-    void timings_that_can_not_hold_are_adjusted_and_told() {
+    void inconsistent_timings_are_adjusted_and_reported() {
         ClusterSettings s =
                 ClusterSettings.of(
                         ConfigDocument.of(Map.of("ttl", 20, "loop_wait", 10, "retry_timeout", 10)));
@@ -135,7 +135,7 @@ class ClusterSettingsTest {
     }
 
     @Test
-    void synchronous_modes_are_told_apart() {
+    void each_synchronous_mode_is_parsed() {
         assertThat(with("synchronous_mode", true).replication())
                 .isEqualTo(new ReplicationMode.Priority(1, false));
         assertThat(with("synchronous_mode", "QUORUM").replication())
@@ -153,7 +153,7 @@ class ClusterSettingsTest {
     }
 
     @Test
-    void no_number_of_synchronous_nodes_is_less_than_one() {
+    void synchronous_node_count_is_at_least_one() {
         ClusterSettings s =
                 ClusterSettings.of(
                         ConfigDocument.of(
@@ -193,7 +193,7 @@ class ClusterSettingsTest {
     }
 
     @Test
-    void failsafe_modes_are_told_apart() {
+    void each_failsafe_mode_is_parsed() {
         assertThat(with("failsafe_mode", true).failsafe()).isEqualTo(FailsafeMode.ALL);
         assertThat(with("failsafe_mode", "Quorum").failsafe()).isEqualTo(FailsafeMode.QUORUM);
         assertThat(with("failsafe_mode", "quorum").problems()).isEmpty();
@@ -216,7 +216,7 @@ class ClusterSettingsTest {
     }
 
     @Test
-    void slots_have_a_kind_by_type_or_by_what_they_name() {
+    void the_kind_of_a_slot_follows_from_its_type_or_its_database_and_plugin() {
         Map<String, @Nullable Object> slots = new HashMap<>();
         slots.put("nothing", null);
         slots.put("no", false);
@@ -232,7 +232,7 @@ class ClusterSettingsTest {
     }
 
     @Test
-    void slots_that_can_not_be_understood_are_named_and_left_out() {
+    void invalid_slots_are_reported_and_ignored() {
         ClusterSettings s =
                 with(
                         "slots",
@@ -262,7 +262,7 @@ class ClusterSettingsTest {
     }
 
     @Test
-    void what_is_not_known_is_kept() {
+    void unknown_keys_are_kept() {
         assertThat(with("theirs", List.of("x")).document().at("theirs")).isEqualTo(List.of("x"));
     }
 

@@ -45,7 +45,7 @@ class ConfigDocumentTest {
     }
 
     @Test
-    void a_mapping_replaces_what_is_none_and_is_replaced_by_it() {
+    void a_mapping_and_a_scalar_replace_each_other() {
         assertThat(document("a", 1).patched(document("a", Map.of("x", 1))))
                 .isEqualTo(document("a", Map.of("x", 1)));
         assertThat(document("a", Map.of("x", 1)).patched(document("a", 1)))
@@ -53,7 +53,7 @@ class ConfigDocumentTest {
     }
 
     @Test
-    void what_reads_the_same_is_not_replaced() {
+    void a_value_with_the_same_text_is_not_replaced() {
         ConfigDocument before = document("a", 2, "b", true);
         assertThat(before.patched(document("a", "2", "b", "true"))).isSameAs(before);
         assertThat(before.patched(document("gone", NULL))).isSameAs(before);
@@ -67,7 +67,7 @@ class ConfigDocumentTest {
     }
 
     @Test
-    void documents_that_read_the_same_are_told_from_others() {
+    void documents_can_be_compared_by_the_text_of_their_values() {
         assertThat(
                         document("a", 2, "b", Map.of("c", 1))
                                 .sameText(document("b", Map.of("c", "1"), "a", "2")))
@@ -88,7 +88,7 @@ class ConfigDocumentTest {
     }
 
     @Test
-    void a_document_is_its_own() {
+    void a_document_is_an_immutable_copy() {
         List<Object> list = new ArrayList<>(List.of("x"));
         ConfigDocument d = document("l", list);
         list.add("y");
@@ -98,12 +98,12 @@ class ConfigDocumentTest {
     }
 
     @Test
-    void a_document_does_not_show_its_values() {
+    void to_string_omits_the_values() {
         assertThat(document("password", "secret").toString()).doesNotContain("secret");
     }
 
     @Test
-    void valuesOfListedTypesAreConverted() {
+    void values_of_listed_types_are_converted() {
         ConfigDocument given =
                 ConfigDocument.EMPTY
                         .with("password", "secret".toCharArray())
@@ -120,7 +120,7 @@ class ConfigDocumentTest {
     }
 
     @Test
-    void aValueWhoseTextIsItsMeaningBecomesThatText() {
+    void a_value_with_a_standard_text_form_becomes_a_string() {
         enum Level {
             REMOTE_APPLY;
 
@@ -145,7 +145,7 @@ class ConfigDocumentTest {
     }
 
     @Test
-    void anyOtherObjectIsRefusedWithItsKeyAndClassButWithoutItsText() {
+    void any_other_object_is_refused_with_its_key_and_class_but_without_its_text() {
         record Secret(String value) {}
 
         assertThatThrownBy(() ->

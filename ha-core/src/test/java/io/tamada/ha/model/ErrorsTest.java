@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ErrorsTest {
 
     @Test
-    void aFailureWithoutAMessageIsNamedByItsKind() {
+    void a_failure_without_a_message_is_named_by_its_kind() {
         assertThat(Errors.text(new IOException("disk full"))).isEqualTo("disk full");
         assertThat(Errors.text(new ClosedChannelException())).isEqualTo("ClosedChannelException");
     }

@@ -27,7 +27,7 @@ class HaTimingsTest {
         "20,  1,  3, 20,  1,  3, 0",
         "21,  1, 10, 21,  1, 10, 0"
     })
-    void numbers_that_can_not_hold_are_adjusted(
+    void inconsistent_timings_are_adjusted(
             long ttl, long wait, long retry, long t, long w, long r, int notes) {
         HaTimings.Adjusted adjusted = HaTimings.adjusted(ttl, wait, retry);
         assertThat(adjusted.timings())
@@ -40,7 +40,7 @@ class HaTimingsTest {
     }
 
     @Test
-    void every_adjustment_holds() {
+    void adjusted_timings_are_always_consistent() {
         for (long ttl = 0; ttl < 40; ttl++) {
             for (long wait = 0; wait < 40; wait++) {
                 for (long retry = 0; retry < 40; retry++) {
@@ -55,7 +55,7 @@ class HaTimingsTest {
     }
 
     @Test
-    void timings_that_can_not_hold_are_refused() {
+    void the_constructor_refuses_inconsistent_timings() {
         assertThatThrownBy(() ->
                         new HaTimings(
                                 Duration.ofSeconds(20),

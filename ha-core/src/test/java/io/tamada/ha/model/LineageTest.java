@@ -26,14 +26,14 @@ class LineageTest {
         "2@0/100#8 5@0/300#10,      9/0,   true,  true",
         "unknown,                   9/0,   false, false"
     })
-    void walOutsideTheHistoryIsRecognized(
+    void wal_outside_the_history_is_recognized(
             String other, String end, boolean conflicts, boolean excluded) {
         assertThat(CLUSTER.conflictsWith(Lineage.parse(other))).isEqualTo(conflicts);
         assertThat(CLUSTER.excludes(Lineage.parse(other), Lsn.parse(end))).isEqualTo(excluded);
     }
 
     @Test
-    void aTimelineBeforeThePublishedOnesIsNotExcluded() {
+    void a_timeline_before_the_published_ones_is_not_excluded() {
         assertThat(
                         Lineage.parse("4@0/200#9 5@0/300#10")
                                 .excludes(Lineage.parse("1@0/0 2@0/100#7"), Lsn.of(1)))
@@ -41,7 +41,7 @@ class LineageTest {
     }
 
     @Test
-    void theTextIsReadBack() {
+    void the_text_is_read_back() {
         assertThat(CLUSTER.timeline()).isEqualTo(4);
         assertThat(Lineage.parse(CLUSTER.toString())).isEqualTo(CLUSTER);
     }
@@ -57,7 +57,7 @@ class LineageTest {
                 "99999999999@0/0",
                 "2@0/1#99999999999999999999"
             })
-    void invalidTextIsUnknown(String text) {
+    void invalid_text_is_unknown(String text) {
         assertThat(Lineage.parse(text)).isEqualTo(Lineage.UNKNOWN);
     }
 }

@@ -46,7 +46,7 @@ class TagsTest {
         "false, 0 , false, 0",
         "false, 5 , false, 5"
     })
-    void the_boolean_beats_the_priority(String written, String priority, boolean never, int value) {
+    void a_boolean_tag_overrides_its_priority_tag(String written, String priority, boolean never, int value) {
         for (String[] pair :
                 new String[][] {{"nofailover", "failover_priority"}, {"nosync", "sync_priority"}}) {
             Map<String, Object> map = new LinkedHashMap<>();
@@ -64,7 +64,7 @@ class TagsTest {
     }
 
     @Test
-    void tags_that_say_nothing_are_not_published() {
+    void tags_without_an_effect_are_not_published() {
         Tags written =
                 tags(
                         "nofailover",
@@ -87,8 +87,8 @@ class TagsTest {
     }
 
     @Test
-    void synchronous_duty_is_given_back_in_both_ways() {
-        Tags relieved = tags("sync_priority", 3, "zone", "east").withoutSyncDuty();
+    void leaving_synchronous_replication_sets_both_nosync_and_sync_priority() {
+        Tags relieved = tags("sync_priority", 3, "zone", "east").withNoSync();
         assertThat(relieved.noSync()).isTrue();
         assertThat(relieved.all())
                 .isEqualTo(Map.of("sync_priority", 0, "nosync", true, "zone", "east"));

@@ -12,24 +12,24 @@ class ValuesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"on", "ON", "true", "True", "yes", "1"})
-    void these_are_true(String text) {
+    void words_for_true_are_parsed(String text) {
         assertThat(Values.bool(text)).hasValue(true);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"off", "Off", "false", "NO", "0"})
-    void these_are_false(String text) {
+    void words_for_false_are_parsed(String text) {
         assertThat(Values.bool(text)).hasValue(false);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", " on", "y", "t", "of", "N", "o", "2", "null", "truee"})
-    void these_are_neither(String text) {
+    void other_words_are_not_booleans(String text) {
         assertThat(Values.bool(text)).isEmpty();
     }
 
     @Test
-    void booleans_and_numbers_count_as_what_they_are() {
+    void typed_booleans_and_numbers_are_accepted() {
         assertThat(Values.bool(true)).hasValue(true);
         assertThat(Values.bool(0)).hasValue(false);
         assertThat(Values.bool(null)).isEmpty();
@@ -55,7 +55,7 @@ class ValuesTest {
         "1e3, 1000",
         "' 7 ', 7"
     })
-    void whole_numbers(String text, long value) {
+    void integers_are_parsed(String text, long value) {
         assertThat(Values.integer(text)).hasValue(value);
     }
 
@@ -74,12 +74,12 @@ class ValuesTest {
                 "1e400000000",
                 "1e-400000000"
             })
-    void these_are_no_whole_numbers(String text) {
+    void invalid_integers_are_rejected(String text) {
         assertThat(Values.integer(text)).isEmpty();
     }
 
     @Test
-    void a_long_text_is_no_number() {
+    void an_overlong_number_is_rejected() {
         assertThat(Values.bytes("1" + " ".repeat(1_000_000) + "!")).isEmpty();
         assertThat(Values.bytes("1".repeat(1_000_000))).isEmpty();
     }
@@ -93,7 +93,7 @@ class ValuesTest {
         "1.5GB, 1610612736",
         "2TB, 2199023255552"
     })
-    void sizes(String text, long value) {
+    void sizes_are_parsed_into_bytes(String text, long value) {
         assertThat(Values.bytes(text)).hasValue(value);
     }
 
@@ -109,7 +109,7 @@ class ValuesTest {
         "1us, 0",
         "0.5min, 30"
     })
-    void times_in_seconds(String text, long value) {
+    void durations_are_parsed_into_seconds(String text, long value) {
         assertThat(Values.seconds(text)).hasValue(value);
     }
 

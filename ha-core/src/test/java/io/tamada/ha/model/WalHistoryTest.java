@@ -38,7 +38,7 @@ class WalHistoryTest {
         "1,               0/5, 1,                   , UNKNOWN,   UNKNOWN",
         " ,               0/5, 1,                0/9, UNKNOWN,   UNKNOWN"
     })
-    void twoHistoriesRelate(
+    void the_relation_of_two_histories_is_determined(
             @Nullable String one,
             @Nullable String oneEnd,
             String other,
@@ -50,7 +50,7 @@ class WalHistoryTest {
     }
 
     @Test
-    void aListOfSwitchesShowsForksAndSkippedNumbers() {
+    void a_list_of_switches_shows_forks_and_skipped_numbers() {
         var first = new TimelineHistory.Switch(Timeline.FIRST, Lsn.of(5), "", null, null);
         WalHistory cluster = WalHistory.of(new TimelineHistory(List.of(first)), 3);
 

@@ -1,11 +1,11 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.Finding;
-import io.tamada.ha.policy.questions.Waits;
+import io.tamada.ha.policy.questions.WaitAlarms;
 import io.tamada.ha.policy.state.AbandonedWal;
 import java.time.Duration;
 import java.util.Objects;
@@ -39,16 +39,16 @@ class AbandonedWalRulesTest {
                     behindBy(LAG_MAX + 1).config("synchronous_mode", true).sync("b", "a", 0),
                     behindBy(LAG_MAX + 1).config("synchronous_mode", "quorum").sync("b", "ac", 1)
                 }) {
-            a.later(SECOND.multipliedBy(29)).turn().ends(Rule.WAIT_FOR_MEMBER_AHEAD);
-            a.later(SECOND).turn().passes(Rule.WIN_RACE);
+            a.later(SECOND.multipliedBy(29)).runCycle().ends(Rule.WAIT_FOR_MEMBER_AHEAD);
+            a.later(SECOND).runCycle().passes(Rule.WIN_RACE);
         }
     }
 
     @Test
-    void the_alarm_during_that_wait_does_not_advise_a_failover() {
-        Given a = behindBy(LAG_MAX + 1).turn().after().later(SECOND.multipliedBy(20));
+    void the_alarm_during_the_wait_for_a_member_ahead_does_not_advise_a_failover() {
+        Given a = behindBy(LAG_MAX + 1).runCycle().after().later(SECOND.multipliedBy(20));
 
-        Finding alarm = Waits.problem(a.observation(), a.turn().last());
+        Finding alarm = WaitAlarms.problem(a.observation(), a.runCycle().last());
 
         assertThat(Objects.requireNonNull(alarm).text())
                 .contains("b goes first")
@@ -59,7 +59,7 @@ class AbandonedWalRulesTest {
     void the_new_primary_reports_for_an_hour_what_was_given_up() {
         Given a = behindBy(2 * LAG_MAX).later(SECOND.multipliedBy(30));
 
-        assertThat(a.turn().decided(Rule.WIN_RACE).because())
+        assertThat(a.runCycle().decided(Rule.WIN_RACE).because())
                 .anyMatch(reason -> reason.startsWith("giving up 2097152 bytes"));
         assertThat(Objects.requireNonNull(alarm(a.primary(2, 1000))).message())
                 .contains("2097152 bytes of WAL, from 0/3E8 to 0/2003E8, that b had");
@@ -72,38 +72,38 @@ class AbandonedWalRulesTest {
     }
 
     @Test
-    void a_longer_ttl_is_the_limit() {
+    void a_ttl_above_thirty_seconds_extends_the_wait_for_a_member_ahead() {
         Given a = behindBy(LAG_MAX + 1).config("ttl", 60).config("retry_timeout", 10);
-        a.later(SECOND.multipliedBy(59)).turn().ends(Rule.WAIT_FOR_MEMBER_AHEAD);
-        a.later(SECOND).turn().passes(Rule.WIN_RACE);
+        a.later(SECOND.multipliedBy(59)).runCycle().ends(Rule.WAIT_FOR_MEMBER_AHEAD);
+        a.later(SECOND).runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
-    void that_wait_begins_again_after_an_outage_of_the_dcs() {
+    void the_wait_for_a_member_ahead_restarts_after_a_dcs_outage() {
         Given a = behindBy(LAG_MAX + 1);
-        a.later(Duration.ofMinutes(1)).storeSilent().turn();
-        a.storeReturns().turn();
-        a.later(SECOND.multipliedBy(29)).turn().ends(Rule.WAIT_FOR_MEMBER_AHEAD);
+        a.later(Duration.ofMinutes(1)).storeSilent().runCycle();
+        a.storeReturns().runCycle();
+        a.later(SECOND.multipliedBy(29)).runCycle().ends(Rule.WAIT_FOR_MEMBER_AHEAD);
     }
 
     @Test
     void a_member_within_the_lag_limit_is_awaited_for_one_ttl() {
         Given a = behindBy(LAG_MAX).later(TTL);
 
-        a.turn().passes(Rule.WIN_RACE);
+        a.runCycle().passes(Rule.WIN_RACE);
         assertThat(alarm(a.primary(2, 1000))).isNull();
     }
 
     @Test
     void a_lost_host_and_a_member_that_may_not_lead_are_not_awaited() {
-        race().turn().passes(Rule.WIN_RACE);
+        race().runCycle().passes(Rule.WIN_RACE);
         race().peer("b", standbyAt(2 * LAG_MAX).withoutDcs().tag("nofailover", true))
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
     }
 
     @Test
     void a_standby_cluster_waits_for_one_ttl_because_its_source_has_the_wal() {
-        behindBy(LAG_MAX + 1).standbyCluster().later(TTL).turn().passes(Rule.WIN_RACE);
+        behindBy(LAG_MAX + 1).standbyCluster().later(TTL).runCycle().passes(Rule.WIN_RACE);
     }
 }

@@ -1,6 +1,6 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.sender;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -53,46 +53,46 @@ class AcknowledgedWalRulesTest {
     @Test
     void the_leader_publishes_what_enough_standbys_have_confirmed() {
         Given a = leader();
-        a.turn();
+        a.runCycle();
         assertThat(a.view.status().acknowledged()).isEqualTo(Lsn.of(3000));
-        a.primary(1, BULK, "ANY 1 (b,c)", sender("c", "quorum", 2000)).turn();
+        a.primary(1, BULK, "ANY 1 (b,c)", sender("c", "quorum", 2000)).runCycle();
         assertThat(a.view.status().acknowledged()).isEqualTo(Lsn.of(3000));
     }
 
     @Test
-    void commits_that_did_not_wait_keep_counting() {
+    void wal_of_commits_that_did_not_wait_stays_acknowledged() {
         Given a = leader();
         a.asynchronousDefaults = true;
-        a.turn();
+        a.runCycle();
         assertThat(a.view.status().acknowledged()).isNull();
         a.asynchronousDefaults = false;
-        a.turn();
+        a.runCycle();
         assertThat(a.view.status().acknowledged()).isEqualTo(Lsn.of(BULK));
     }
 
     @Test
     void wal_that_no_standby_has_confirmed_is_no_lag() {
-        acknowledged(race(BULK), 1000).turn().passes(Rule.WIN_RACE);
+        acknowledged(race(BULK), 1000).runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
-    void the_limit_applies_to_all_wal_unless_the_leader_says_otherwise() {
-        race(BULK).turn().holds(Rule.NOT_THE_HEALTHIEST).because("maximum_lag_on_failover");
+    void the_lag_limit_applies_to_all_wal_without_an_acknowledged_position() {
+        race(BULK).runCycle().holds(Rule.NOT_THE_HEALTHIEST).because("maximum_lag_on_failover");
         acknowledged(race(BULK), 1000)
                 .config("synchronous_mode", false)
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST);
     }
 
     @Test
     void a_voter_that_was_restored_from_an_old_backup_is_refused() {
         acknowledged(race(BULK), BULK)
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST)
                 .because("maximum_lag_on_failover");
         acknowledged(race(1200), 1000)
                 .history(900)
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST)
                 .because("behind the cluster timeline");
     }
@@ -100,7 +100,7 @@ class AcknowledgedWalRulesTest {
     @Test
     void no_lag_is_allowed_behind_what_was_confirmed() {
         acknowledged(race(1200), 1001)
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST)
                 .because("have confirmed");
     }
@@ -108,7 +108,7 @@ class AcknowledgedWalRulesTest {
     /// After a restart a standby reports the start of a record that it has received in part.
     @Test
     void the_limit_applies_behind_a_position_that_may_be_inside_a_record() {
-        acknowledged(race(9000), 8192).turn().passes(Rule.WIN_RACE);
+        acknowledged(race(9000), 8192).runCycle().passes(Rule.WIN_RACE);
     }
 
     /// The former leader is back, and its standby has not shown all its WAL yet.
@@ -120,14 +120,14 @@ class AcknowledgedWalRulesTest {
     }
 
     @Test
-    void a_member_behind_such_a_position_waits_for_a_standby_that_replays() {
+    void a_member_behind_a_mid_record_position_waits_for_a_standby_that_replays() {
         Given a = besideAStandbyThatReplays(8192);
-        a.turn().holds(Rule.WAIT_FOR_LIVE_PEERS);
-        a.peer("c", standbyAt(8192)).turn().holds(Rule.NOT_THE_HEALTHIEST);
+        a.runCycle().holds(Rule.WAIT_FOR_LIVE_PEERS);
+        a.peer("c", standbyAt(8192)).runCycle().holds(Rule.NOT_THE_HEALTHIEST);
 
         Given level = besideAStandbyThatReplays(8192);
-        level.turn().holds(Rule.WAIT_FOR_LIVE_PEERS);
-        level.peer("c", standbyAt(1000)).turn().passes(Rule.WIN_RACE);
+        level.runCycle().holds(Rule.WAIT_FOR_LIVE_PEERS);
+        level.peer("c", standbyAt(1000)).runCycle().passes(Rule.WIN_RACE);
     }
 
     @ParameterizedTest
@@ -135,13 +135,13 @@ class AcknowledgedWalRulesTest {
     void a_former_leader_behind_its_own_position_waits_for_a_standby_that_replays(boolean sync) {
         Given a = besideAStandbyThatReplays(1000).config("synchronous_mode", sync);
         a.store(v -> v.status(a.view.status().withAuthor(MemberName.of("a"))));
-        a.turn().holds(Rule.WAIT_FOR_LIVE_PEERS);
+        a.runCycle().holds(Rule.WAIT_FOR_LIVE_PEERS);
     }
 
     @Test
     void a_former_leader_behind_its_own_position_also_waits_during_a_switchover() {
         Given a = besideAStandbyThatReplays(8192);
-        a.switchover("a", null).turn().holds(Rule.WAIT_FOR_LIVE_PEERS);
+        a.switchover("a", null).runCycle().holds(Rule.WAIT_FOR_LIVE_PEERS);
     }
 
     private static Given besideTheFormerLeader(long acknowledged) {
@@ -152,20 +152,20 @@ class AcknowledgedWalRulesTest {
     }
 
     @Test
-    void only_a_standby_behind_the_acknowledged_position_leaves_it_to_the_former_leader() {
-        besideTheFormerLeader(8192).turn().holds(Rule.NOT_THE_HEALTHIEST);
-        besideTheFormerLeader(1000).turn().passes(Rule.WIN_RACE);
+    void only_a_standby_behind_the_acknowledged_position_yields_to_the_former_leader() {
+        besideTheFormerLeader(8192).runCycle().holds(Rule.NOT_THE_HEALTHIEST);
+        besideTheFormerLeader(1000).runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
     void a_member_with_all_confirmed_wal_waits_for_no_replay() {
-        besideAStandbyThatReplays(1000).turn().passes(Rule.WIN_RACE);
+        besideAStandbyThatReplays(1000).runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
-    void a_loss_that_an_operator_has_accepted_does_not_count_again() {
+    void an_accepted_loss_does_not_exclude_the_member_from_the_next_election() {
         Given a = acknowledged(race(1200), 1100).failoverTo("a");
-        a.turn().ends(Rule.PROMOTE);
+        a.runCycle().ends(Rule.PROMOTE);
         assertThat(a.view.status().acknowledged()).isEqualTo(Lsn.of(1000));
     }
 
@@ -190,21 +190,21 @@ class AcknowledgedWalRulesTest {
             case "own lease and a request for another" -> a.iLead().failoverTo("c");
             default -> {}
         }
-        a.turn().ends(Rule.PROMOTE);
+        a.runCycle().ends(Rule.PROMOTE);
         assertThat(a.view.status().acknowledged()).isEqualTo(Lsn.of(after));
     }
 
     private static Map<Timeline, Lsn> losslessEndsAfter(Given winner) {
-        winner.turn().ends(Rule.PROMOTE);
+        winner.runCycle().ends(Rule.PROMOTE);
         return winner.view.status().losslessEnds();
     }
 
     @Test
-    void a_winner_with_every_acknowledged_commit_says_so_and_keeps_saying_it() {
+    void a_winner_with_every_acknowledged_commit_publishes_a_lossless_end() {
         Map<Timeline, Lsn> first = Map.of(Timeline.FIRST, Lsn.of(1000));
         Given elected = acknowledged(race(1200), 1000);
         assertThat(losslessEndsAfter(elected)).isEqualTo(first);
-        elected.primary(2, 2000).turn();
+        elected.primary(2, 2000).runCycle();
         assertThat(elected.view.status().optime()).isEqualTo(Lsn.of(2000));
         assertThat(elected.view.status().losslessEnds()).isEqualTo(first);
 
@@ -213,7 +213,7 @@ class AcknowledgedWalRulesTest {
     }
 
     @Test
-    void a_winner_that_may_lack_an_acknowledged_commit_does_not_deny_it() {
+    void a_winner_that_may_lack_an_acknowledged_commit_publishes_no_lossless_end() {
         assertThat(losslessEndsAfter(race(1200))).as("commits did not wait").isEmpty();
         assertThat(losslessEndsAfter(acknowledged(race(1200), 1000).failoverTo("a")))
                 .as("chosen without a quorum")
@@ -238,20 +238,20 @@ class AcknowledgedWalRulesTest {
     }
 
     @Test
-    void a_timeline_that_continues_has_not_ended_without_a_loss() {
+    void a_timeline_that_continues_has_no_lossless_end() {
         Given a = leader();
         a.store(v ->
                         v.status(
                                 a.view.status()
                                         .withLosslessEnds(Map.of(Timeline.FIRST, Lsn.of(900)))))
-                .turn();
+                .runCycle();
         assertThat(a.view.status().losslessEnds()).isEmpty();
     }
 
     @Test
     void a_timeline_without_acknowledged_commits_is_abandoned() {
-        acknowledged(race(1200), 1000).history(1000).turn().passes(Rule.WIN_RACE);
-        acknowledged(race(1200), 900).history(950).turn().passes(Rule.WIN_RACE);
+        acknowledged(race(1200), 1000).history(1000).runCycle().passes(Rule.WIN_RACE);
+        acknowledged(race(1200), 900).history(950).runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
@@ -268,10 +268,10 @@ class AcknowledgedWalRulesTest {
                                 null,
                                 Upstream.none(),
                                 null))
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST)
                 .because("still replaying");
-        a.postgres(done).turn().passes(Rule.WIN_RACE);
+        a.postgres(done).runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
@@ -279,7 +279,7 @@ class AcknowledgedWalRulesTest {
         acknowledged(race(1200), 900)
                 .history(950)
                 .peer("c", standbyAt(980).timeline(2))
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST);
     }
 
@@ -288,41 +288,41 @@ class AcknowledgedWalRulesTest {
         acknowledged(race(1200), 1000)
                 .config("check_timeline", true)
                 .history(1000)
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST);
     }
 
     @Test
     void in_asynchronous_mode_an_earlier_timeline_is_lag_unless_it_has_diverged() {
-        race(1200).config("synchronous_mode", false).history(1000).turn().passes(Rule.WIN_RACE);
+        race(1200).config("synchronous_mode", false).history(1000).runCycle().passes(Rule.WIN_RACE);
         race(1200)
                 .config("synchronous_mode", false)
                 .history(950)
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST);
     }
 
     @Test
-    void a_member_that_cannot_be_promoted_vouches_for_what_it_has() {
+    void a_member_that_cannot_be_promoted_still_votes() {
         race(1000)
                 .peer("c", standbyAt(1000).obstacle(PromotionObstacle.STORAGE))
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
         race(1000)
                 .peer("c", standbyAt(1001).obstacle(PromotionObstacle.STORAGE))
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST);
     }
 
     @Test
-    void a_member_whose_data_may_have_diverged_does_not_vouch() {
+    void a_member_whose_data_may_have_diverged_does_not_vote() {
         race(1000)
                 .peer("c", standbyAt(1000).obstacle(PromotionObstacle.DIVERGED))
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST);
         race(1000)
                 .peer("c", standbyAt(1000).watchdogFailed())
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST);
     }
 }

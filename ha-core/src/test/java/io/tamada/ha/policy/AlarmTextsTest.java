@@ -11,10 +11,10 @@ import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.ServerHealth.Cause;
 import io.tamada.ha.model.StorageFault;
-import io.tamada.ha.policy.questions.Waits;
-import io.tamada.ha.policy.questions.recovery.Connections;
-import io.tamada.ha.policy.questions.recovery.Problems;
-import io.tamada.ha.policy.questions.standby.StarvedStandby;
+import io.tamada.ha.policy.questions.WaitAlarms;
+import io.tamada.ha.policy.questions.recovery.ConnectionFailures;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
+import io.tamada.ha.policy.questions.standby.StandbyWithoutWal;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.policy.state.StreamMemory;
 import java.time.Duration;
@@ -35,29 +35,29 @@ class AlarmTextsTest {
 
     private static @Nullable Finding alarm(Given member) {
         Observation seen = member.observation();
-        return Problems.of(seen, seen.memory()).getFirst();
+        return LocalProblems.of(seen, seen.memory()).getFirst();
     }
 
     private static @Nullable Finding afterWaiting(Given member) {
         Step step =
                 member.remember(m ->
                                 m.waitingSinceNanos = member.observation().now() - LONG.toNanos())
-                        .turn()
+                        .runCycle()
                         .last();
-        return Waits.problem(member.observation(), step);
+        return WaitAlarms.problem(member.observation(), step);
     }
 
     @Test
-    void failed_copies() {
-        assertAlarm(Problems.ofMissingCopy("refused"), "refused", "fix the cause");
+    void alarms_for_failed_copies_state_the_problem_and_the_remedy() {
+        assertAlarm(LocalProblems.ofMissingCopy("refused"), "refused", "fix the cause");
         assertAlarm(
-                Problems.ofFailedCopy(given().observation(), "refused"),
+                LocalProblems.ofFailedCopy(given().observation(), "refused"),
                 "refused",
                 "tamadactl reinit");
     }
 
     @Test
-    void a_server_that_cannot_run() {
+    void alarms_for_a_server_that_cannot_run_state_the_problem_and_the_remedy() {
         assertAlarm(
                 alarm(given().storage(new StorageFault("disk full; free space", true, LONG))),
                 "disk full; free space",
@@ -72,7 +72,7 @@ class AlarmTextsTest {
     }
 
     @Test
-    void data_that_must_be_replaced() {
+    void alarms_for_data_that_must_be_replaced_state_the_problem_and_the_remedy() {
         String reinit = "tamadactl reinit CLUSTER a";
         assertAlarm(
                 alarm(given().rewind(new RewindState.Needed("two branches", false))),
@@ -95,7 +95,7 @@ class AlarmTextsTest {
     }
 
     @Test
-    void failing_connections() {
+    void alarms_for_failing_connections_state_the_problem_and_the_remedy() {
         for (Cause cause : Cause.values()) {
             String action =
                     switch (cause) {
@@ -106,14 +106,14 @@ class AlarmTextsTest {
                         case NOT_ACCEPTING -> "wait up to primary_start_timeout";
                     };
             assertAlarm(
-                    Connections.problem(given().connectionsFail(cause, LONG).observation()),
+                    ConnectionFailures.problem(given().connectionsFail(cause, LONG).observation()),
                     "PostgreSQL",
                     action);
         }
     }
 
     @Test
-    void long_waits() {
+    void alarms_for_long_waits_state_the_problem_and_the_remedy() {
         assertAlarm(
                 afterWaiting(given().storeSilent()),
                 "DCS is not accessible",
@@ -129,7 +129,7 @@ class AlarmTextsTest {
     }
 
     @Test
-    void state_that_a_deleted_cluster_left_in_the_dcs() {
+    void the_alarm_for_keys_of_a_deleted_cluster_suggests_their_removal() {
         Given empty = given().nobodyLeads().noData().without("c");
         assertAlarm(
                 afterWaiting(empty.member("b", m -> m.role(MemberRole.UNINITIALIZED))),
@@ -148,13 +148,13 @@ class AlarmTextsTest {
     }
 
     @Test
-    void a_standby_without_wal() {
+    void the_alarm_for_a_standby_without_wal_states_the_problem_and_the_remedy() {
         Given standby = given();
         long since = standby.observation().now() - LONG.toNanos();
         Observation seen =
                 standby.remember(m ->
                                 m.stream = new StreamMemory(Lsn.ZERO, since, since, null, null))
                         .observation();
-        assertAlarm(StarvedStandby.problem(seen, seen.memory()), "receives no WAL", "pg_hba.conf");
+        assertAlarm(StandbyWithoutWal.problem(seen, seen.memory()), "receives no WAL", "pg_hba.conf");
     }
 }

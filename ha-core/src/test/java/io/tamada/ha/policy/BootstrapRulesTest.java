@@ -47,36 +47,36 @@ class BootstrapRulesTest {
     // ---- the race
 
     @Test
-    void the_first_member_wins_the_right_to_make_the_cluster() {
-        Turn turn = unborn().turn();
-        turn.goes(Rule.WIN_BOOTSTRAP, Rule.BOOTSTRAP)
+    void the_first_member_acquires_the_initialize_key_and_bootstraps() {
+        CycleResult cycle = unborn().runCycle();
+        cycle.goes(Rule.WIN_BOOTSTRAP, Rule.BOOTSTRAP)
                 .begins(Rule.BOOTSTRAP, new PostgresTask.Initialize());
-        assertThat(turn.coordinated(Rule.WIN_BOOTSTRAP))
+        assertThat(cycle.coordinated(Rule.WIN_BOOTSTRAP))
                 .isEqualTo(
                         new CoordinationStep.Write(
                                 new DcsEntry.Initialize(null), Precondition.absent()));
-        assertThat(turn.memory().bootstrap().phase()).isEqualTo(BootstrapState.Phase.CREATING);
+        assertThat(cycle.memory().bootstrap().phase()).isEqualTo(BootstrapState.Phase.CREATING);
     }
 
     @Test
-    void whoever_loses_that_race_waits() {
+    void a_member_that_loses_the_bootstrap_race_waits() {
         unborn().refuses(Rule.WIN_BOOTSTRAP)
-                .turn()
+                .runCycle()
                 .goes(Rule.WIN_BOOTSTRAP, Rule.WAIT_FOR_BOOTSTRAP);
     }
 
     @Test
     void the_leader_of_a_standby_cluster_is_copied_from_the_remote_source() {
         unborn().standbyCluster()
-                .turn()
+                .runCycle()
                 .begins(
                         Rule.BOOTSTRAP_STANDBY_LEADER,
                         new PostgresTask.Clone(new Upstream.Remote(SOURCE), false));
     }
 
     @Test
-    void who_may_not_make_a_cluster_waits() {
-        unborn().tag("nofailover", true).turn().goes(Rule.WAIT_FOR_BOOTSTRAP);
+    void a_member_that_may_not_bootstrap_waits() {
+        unborn().tag("nofailover", true).runCycle().goes(Rule.WAIT_FOR_BOOTSTRAP);
         Given noSection = unborn();
         noSection
                 .settings(s ->
@@ -91,13 +91,13 @@ class BootstrapRulesTest {
                                 false,
                                 false,
                                 false))
-                .turn()
+                .runCycle()
                 .goes(Rule.WAIT_FOR_BOOTSTRAP);
     }
 
     @Test
-    void while_somebody_makes_the_cluster_the_others_wait() {
-        unborn().initialization(CLAIMED).turn().goes(Rule.WAIT_FOR_BOOTSTRAP);
+    void members_wait_while_another_member_bootstraps() {
+        unborn().initialization(CLAIMED).runCycle().goes(Rule.WAIT_FOR_BOOTSTRAP);
     }
 
     private static Given claimed() {
@@ -109,48 +109,48 @@ class BootstrapRulesTest {
     }
 
     @Test
-    void a_bootstrap_at_which_nobody_is_any_more_is_open_to_others_after_a_ttl() {
-        Turn first = claimed().turn();
+    void an_abandoned_bootstrap_can_be_taken_over_after_one_ttl() {
+        CycleResult first = claimed().runCycle();
         first.goes(Rule.WAIT_FOR_BOOTSTRAP)
                 .after()
                 .later(Given.TTL.minusSeconds(1))
-                .turn()
+                .runCycle()
                 .goes(Rule.WAIT_FOR_BOOTSTRAP)
                 .after()
                 .later(Duration.ofSeconds(1))
-                .turn()
+                .runCycle()
                 .goes(Rule.BOOTSTRAP_ABANDONED, Rule.WIN_BOOTSTRAP, Rule.BOOTSTRAP);
     }
 
     @Test
-    void a_bootstrap_is_left_alone_while_a_member_is_at_it() {
-        Given busy = claimed().member("c", m -> m.state(PostgresState.INITIALIZING)).turn().after();
-        busy.later(Given.TTL.multipliedBy(9)).turn().goes(Rule.WAIT_FOR_BOOTSTRAP);
+    void a_bootstrap_is_left_alone_while_a_member_works_on_it() {
+        Given busy = claimed().member("c", m -> m.state(PostgresState.INITIALIZING)).runCycle().after();
+        busy.later(Given.TTL.multipliedBy(9)).runCycle().goes(Rule.WAIT_FOR_BOOTSTRAP);
     }
 
     @Test
-    void another_attempt_to_make_the_cluster_has_its_own_time() {
+    void a_new_bootstrap_attempt_restarts_the_timeout() {
         Given again =
                 claimed()
-                        .turn()
+                        .runCycle()
                         .after()
                         .later(Given.TTL)
                         .initialization(new Initialization.InProgress(Revision.of(8)));
-        again.turn().goes(Rule.WAIT_FOR_BOOTSTRAP);
+        again.runCycle().goes(Rule.WAIT_FOR_BOOTSTRAP);
     }
 
     // ---- a copy
 
     @Test
     void an_empty_member_is_copied_from_the_leader() {
-        given().noData().turn().begins(Rule.CLONE, new PostgresTask.Clone(upstreamOf("b"), false));
+        given().noData().runCycle().begins(Rule.CLONE, new PostgresTask.Clone(upstreamOf("b"), false));
     }
 
     @Test
     void a_member_tagged_clonefrom_is_preferred_as_source() {
         given().noData()
                 .member("c", m -> m.tags(new Tags(Map.of("clonefrom", true))))
-                .turn()
+                .runCycle()
                 .begins(Rule.CLONE, new PostgresTask.Clone(upstreamOf("c"), false));
         given().noData()
                 .member(
@@ -158,16 +158,16 @@ class BootstrapRulesTest {
                         m ->
                                 m.tags(new Tags(Map.of("clonefrom", true)))
                                         .state(PostgresState.STARTING))
-                .turn()
+                .runCycle()
                 .begins(Rule.CLONE, new PostgresTask.Clone(upstreamOf("b"), false));
     }
 
     @Test
     void a_leader_that_does_not_run_or_publish_yet_is_no_source() {
-        given().noData().without("b").turn().goes(Rule.WAIT_FOR_BOOTSTRAP);
+        given().noData().without("b").runCycle().goes(Rule.WAIT_FOR_BOOTSTRAP);
         given().noData()
                 .member("b", m -> m.state(PostgresState.STARTING))
-                .turn()
+                .runCycle()
                 .goes(Rule.WAIT_FOR_BOOTSTRAP);
     }
 
@@ -176,14 +176,14 @@ class BootstrapRulesTest {
         given().noData()
                 .leader("a")
                 .deniesLease(Rule.LEASE_REGAINED)
-                .turn()
+                .runCycle()
                 .goes(Rule.LEASE_REGAINED, Rule.WAIT_FOR_BOOTSTRAP);
     }
 
     @Test
-    void a_copy_and_a_start_go_by_the_newest_configuration() {
-        given().notConfigured().noData().turn().goes(Rule.CONFIGURE, Rule.CLONE);
-        given().notConfigured().standbyDown().turn().passes(Rule.CONFIGURE);
+    void a_clone_and_a_start_use_the_newest_configuration() {
+        given().notConfigured().noData().runCycle().goes(Rule.CONFIGURE, Rule.CLONE);
+        given().notConfigured().standbyDown().runCycle().passes(Rule.CONFIGURE);
     }
 
     @Test
@@ -192,13 +192,13 @@ class BootstrapRulesTest {
                 .ended(
                         new PostgresTask.Clone(upstreamOf("b"), false),
                         new TaskResult.Failed("no space", true))
-                .turn()
+                .runCycle()
                 .goes(Rule.CLONE_FAILED)
                 .because("no space");
     }
 
     @Test
-    void some_methods_need_no_leader() {
+    void some_replica_creation_methods_need_no_leader() {
         Given g = given().noData().leader(null);
         g.settings(s ->
                         new MemberSettings(
@@ -212,12 +212,12 @@ class BootstrapRulesTest {
                                 false,
                                 false,
                                 true))
-                .turn()
+                .runCycle()
                 .begins(Rule.CLONE_WITHOUT_LEADER, new PostgresTask.Clone(Upstream.none(), false));
     }
 
     @Test
-    void no_method_may_be_used_while_the_cluster_is_being_made() {
+    void no_replica_is_created_while_the_cluster_is_bootstrapped() {
         Given g = unborn().initialization(CLAIMED);
         g.settings(s ->
                         new MemberSettings(
@@ -231,28 +231,28 @@ class BootstrapRulesTest {
                                 false,
                                 false,
                                 true))
-                .turn()
+                .runCycle()
                 .goes(Rule.WAIT_FOR_BOOTSTRAP);
     }
 
     // ---- no data, and yet
 
     @Test
-    void a_leader_whose_data_is_gone_gives_the_lease_back() {
-        given().iLead().noData().turn().passes(Rule.RELEASE_WITHOUT_DATA);
+    void a_leader_without_data_releases_the_lease() {
+        given().iLead().noData().runCycle().passes(Rule.RELEASE_WITHOUT_DATA);
     }
 
     @Test
-    void data_that_can_not_be_read_is_left_alone() {
+    void unreadable_data_is_left_alone() {
         given().postgres(new LocalPostgres.NoData("permission denied"))
-                .turn()
+                .runCycle()
                 .goes(Rule.DATA_UNREADABLE)
                 .because("permission denied");
     }
 
     @Test
     void in_pause_an_empty_member_stays_empty() {
-        unborn().paused().turn().goes(Rule.EMPTY_IN_PAUSE);
+        unborn().paused().runCycle().goes(Rule.EMPTY_IN_PAUSE);
     }
 
     // ---- the winner's way
@@ -265,19 +265,19 @@ class BootstrapRulesTest {
     }
 
     @Test
-    void a_new_cluster_is_announced_after_the_keys_of_an_earlier_one_are_gone() {
-        Turn turn = making(BootstrapState.Phase.FINISHED).primary().history(500).turn();
-        assertThat(turn.rules())
+    void a_new_cluster_is_published_after_the_keys_of_an_earlier_one_are_deleted() {
+        CycleResult cycle = making(BootstrapState.Phase.FINISHED).primary().history(500).runCycle();
+        assertThat(cycle.rules())
                 .containsSubsequence(Rule.DELETE_LEFTOVER_KEY, Rule.BOOTSTRAP_IDENTITY);
-        assertThat(turn.after().view.timeline()).isZero();
+        assertThat(cycle.after().view.timeline()).isZero();
     }
 
     @Test
-    void a_new_server_gets_its_users_next() {
+    void post_bootstrap_runs_once_the_new_server_is_up() {
         making(BootstrapState.Phase.CREATING)
                 .primary()
                 .ended(new PostgresTask.Initialize(), TaskResult.success())
-                .turn()
+                .runCycle()
                 .begins(Rule.POST_BOOTSTRAP, new PostgresTask.FinishBootstrap());
     }
 
@@ -285,68 +285,68 @@ class BootstrapRulesTest {
     void the_end_of_a_point_in_time_recovery_is_waited_for() {
         making(BootstrapState.Phase.STARTED)
                 .postgres(standby(1, 1000, Upstream.none(), null))
-                .turn()
+                .runCycle()
                 .goes(Rule.WAIT_FOR_RECOVERY_END);
         making(BootstrapState.Phase.STARTED)
                 .starting(false, Duration.ZERO)
-                .turn()
+                .runCycle()
                 .goes(Rule.WAIT_FOR_RECOVERY_END);
         making(BootstrapState.Phase.CREATING)
                 .starting(false, Duration.ofMinutes(1))
                 .ended(new PostgresTask.Initialize(), new TaskResult.StillStarting())
-                .turn()
+                .runCycle()
                 .goes(Rule.WAIT_FOR_RECOVERY_END);
     }
 
     @Test
-    void a_new_server_that_does_not_answer_is_waited_for_and_given_up_at_last() {
+    void a_bootstrap_fails_if_the_new_server_stays_unresponsive() {
         making(BootstrapState.Phase.STARTED)
                 .unresponsive(true, Duration.ofSeconds(299))
-                .turn()
+                .runCycle()
                 .goes(Rule.UNRESPONSIVE);
         making(BootstrapState.Phase.STARTED)
                 .unresponsive(true, Duration.ofMinutes(5))
-                .turn()
+                .runCycle()
                 .passes(Rule.BOOTSTRAP_CANCEL)
                 .begins(Rule.BOOTSTRAP_DISCARD, new PostgresTask.DiscardBootstrap());
     }
 
     @Test
-    void one_slow_answer_of_a_new_server_is_no_failure_whatever_the_limit_of_a_crashed_one() {
+    void one_slow_response_does_not_fail_a_bootstrap_whatever_primary_start_timeout_is() {
         making(BootstrapState.Phase.STARTED)
                 .config("primary_start_timeout", 0)
                 .unresponsive(true, Duration.ZERO)
-                .turn()
+                .runCycle()
                 .goes(Rule.UNRESPONSIVE);
     }
 
     @Test
-    void a_new_cluster_is_announced_identity_first_then_configuration_then_leader() {
-        Turn turn =
+    void a_new_cluster_publishes_its_identifier_then_its_configuration_then_its_leader() {
+        CycleResult cycle =
                 making(BootstrapState.Phase.CREATING)
                         .primary()
                         .remember(m -> m.bootstrap = BootstrapState.Phase.STARTED)
                         .ended(new PostgresTask.FinishBootstrap(), TaskResult.success())
-                        .turn();
-        turn.goes(
+                        .runCycle();
+        cycle.goes(
                 Rule.BOOTSTRAP_GUARD,
                 Rule.BOOTSTRAP_IDENTITY,
                 Rule.BOOTSTRAP_CONFIG,
                 Rule.BOOTSTRAP_LEAD,
                 Rule.BOOTSTRAPPED,
                 Rule.LEADS);
-        assertThat(turn.coordinated(Rule.BOOTSTRAP_LEAD))
+        assertThat(cycle.coordinated(Rule.BOOTSTRAP_LEAD))
                 .isEqualTo(new CoordinationStep.Acquire(LeaseRequest.Mode.TAKE));
-        assertThat(turn.ordered(Rule.BOOTSTRAPPED))
+        assertThat(cycle.ordered(Rule.BOOTSTRAPPED))
                 .isEqualTo(new PostgresOrder.AssumeRole(MemberRole.PRIMARY));
-        assertThat(turn.memory().bootstrap().phase()).isEqualTo(BootstrapState.Phase.NONE);
+        assertThat(cycle.memory().bootstrap().phase()).isEqualTo(BootstrapState.Phase.NONE);
     }
 
     @Test
-    void what_could_not_be_announced_is_announced_again() {
+    void a_failed_publication_of_the_new_cluster_is_retried() {
         Given g = making(BootstrapState.Phase.FINISHED).primary();
         g.refuses(Rule.BOOTSTRAP_CONFIG)
-                .turn()
+                .runCycle()
                 .goes(
                         Rule.BOOTSTRAP_GUARD,
                         Rule.BOOTSTRAP_IDENTITY,
@@ -355,28 +355,28 @@ class BootstrapRulesTest {
         making(BootstrapState.Phase.FINISHED)
                 .primary()
                 .leaseSays(Rule.BOOTSTRAP_LEAD, new LeaseResult.Unknown("timeout"))
-                .turn()
+                .runCycle()
                 .ends(Rule.BOOTSTRAP_TELL_AGAIN);
     }
 
     @Test
-    void a_new_standby_leader_is_started_and_announced() {
-        Turn turn =
+    void a_new_standby_leader_is_started_and_published() {
+        CycleResult cycle =
                 making(BootstrapState.Phase.CREATING)
                         .standbyCluster()
                         .standbyDown()
                         .ended(
                                 new PostgresTask.Clone(new Upstream.Remote(SOURCE), false),
                                 TaskResult.success())
-                        .turn();
-        turn.begins(
+                        .runCycle();
+        cycle.begins(
                 Rule.START_STANDBY_LEADER,
                 new PostgresTask.StartStandby(
                         new Upstream.Remote(SOURCE), true, Duration.ofMinutes(5)));
-        Turn announced =
-                turn.after()
+        CycleResult announced =
+                cycle.after()
                         .postgres(standby(1, 1000, new Upstream.Remote(SOURCE), "streaming"))
-                        .turn();
+                        .runCycle();
         announced.passes(Rule.BOOTSTRAP_LEAD).ends(Rule.LEADS_STANDBY_CLUSTER);
         assertThat(announced.ordered(Rule.BOOTSTRAPPED))
                 .isEqualTo(new PostgresOrder.AssumeRole(MemberRole.STANDBY_LEADER));
@@ -384,59 +384,59 @@ class BootstrapRulesTest {
 
     @Test
     void a_bootstrap_that_failed_frees_the_key_and_moves_the_data_aside() {
-        Turn turn =
+        CycleResult cycle =
                 making(BootstrapState.Phase.CREATING)
                         .ended(
                                 new PostgresTask.Initialize(),
                                 new TaskResult.Failed("no space", false))
-                        .turn();
-        turn.goes(Rule.BOOTSTRAP_CANCEL, Rule.BOOTSTRAP_DISCARD);
-        assertThat(turn.after().view.initialization()).isEqualTo(new Initialization.Absent());
-        turn.after()
+                        .runCycle();
+        cycle.goes(Rule.BOOTSTRAP_CANCEL, Rule.BOOTSTRAP_DISCARD);
+        assertThat(cycle.after().view.initialization()).isEqualTo(new Initialization.Absent());
+        cycle.after()
                 .ended(new PostgresTask.DiscardBootstrap(), TaskResult.success())
-                .turn()
+                .runCycle()
                 .exits(Rule.BOOTSTRAP_FAILED, 1);
     }
 
     @Test
-    void a_server_that_is_gone_before_the_end_is_a_bootstrap_that_failed() {
+    void a_bootstrap_fails_if_the_server_stops_before_it_completes() {
         making(BootstrapState.Phase.STARTED)
                 .down(Given.shutDown())
-                .turn()
+                .runCycle()
                 .passes(Rule.BOOTSTRAP_CANCEL);
         making(BootstrapState.Phase.FINISHED)
                 .down(Given.shutDown())
-                .turn()
+                .runCycle()
                 .passes(Rule.BOOTSTRAP_CANCEL);
-        making(BootstrapState.Phase.CREATING).turn().passes(Rule.BOOTSTRAP_CANCEL);
+        making(BootstrapState.Phase.CREATING).runCycle().passes(Rule.BOOTSTRAP_CANCEL);
     }
 
     @Test
-    void without_the_required_watchdog_no_cluster_is_announced() {
+    void no_cluster_is_published_without_the_required_watchdog() {
         making(BootstrapState.Phase.FINISHED)
                 .primary()
                 .watchdogFails()
-                .turn()
+                .runCycle()
                 .goes(Rule.BOOTSTRAP_GUARD, Rule.BOOTSTRAP_CANCEL, Rule.BOOTSTRAP_DISCARD);
     }
 
     @Test
-    void a_cluster_that_came_to_be_in_another_way_is_neither_overwritten_nor_deleted() {
-        Turn claimed =
+    void a_cluster_that_appeared_during_the_bootstrap_is_neither_overwritten_nor_deleted() {
+        CycleResult claimed =
                 making(BootstrapState.Phase.FINISHED)
                         .primary()
                         .initialization(new Initialization.Done(Given.FOREIGN))
-                        .turn();
+                        .runCycle();
         claimed.goes(Rule.BOOTSTRAP_DISCARD);
         making(BootstrapState.Phase.FINISHED)
                 .primary()
                 .leader("b")
-                .turn()
+                .runCycle()
                 .goes(Rule.BOOTSTRAP_DISCARD);
     }
 
     @Test
-    void a_view_without_any_key_is_that_of_an_unborn_cluster() {
+    void a_dcs_without_keys_means_that_the_cluster_does_not_exist_yet() {
         assertThat(ClusterView.EMPTY.isLeaderless()).isTrue();
         assertThat(ClusterView.EMPTY.initialization()).isEqualTo(new Initialization.Absent());
     }

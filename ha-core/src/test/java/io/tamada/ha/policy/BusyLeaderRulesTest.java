@@ -1,6 +1,6 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.sender;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -47,8 +47,8 @@ class BusyLeaderRulesTest {
                 .peer("c", standbyAt(END));
     }
 
-    private static Turn after(Given a, int seconds) {
-        return a.later(Duration.ofSeconds(seconds)).iLead().turn();
+    private static CycleResult after(Given a, int seconds) {
+        return a.later(Duration.ofSeconds(seconds)).iLead().runCycle();
     }
 
     // ---- switchover
@@ -56,7 +56,7 @@ class BusyLeaderRulesTest {
     @Test
     void the_primary_serves_until_the_candidate_has_replayed_one_round() {
         Given a = leader(100 * MB, END).switchover("a", "b");
-        a.turn().holds(Rule.LEADS).because("postponing the switchover");
+        a.runCycle().holds(Rule.LEADS).because("postponing the switchover");
 
         a.primary(1, END + 20 * MB, "", replays("b", END)).peer("b", standbyAt(END + 20 * MB));
 
@@ -64,9 +64,9 @@ class BusyLeaderRulesTest {
     }
 
     @Test
-    void the_wait_ends_with_the_switchover_or_with_its_refusal() {
+    void the_replay_wait_ends_with_the_switchover_or_with_its_refusal() {
         Given plain = leader(100 * MB, END).switchover("a", "b");
-        plain.turn();
+        plain.runCycle();
         after(plain, 59).holds(Rule.LEADS);
         after(plain, 1).ends(Rule.HAND_OVER);
 
@@ -76,7 +76,7 @@ class BusyLeaderRulesTest {
                                 v.failover(
                                         new FailoverRequest.Switchover(
                                                 Given.A, Given.B, null, Duration.ofSeconds(5))));
-        bounded.turn();
+        bounded.runCycle();
         after(bounded, 20).passes(Rule.CLEAR_REQUEST).never(Rule.HAND_OVER);
     }
 
@@ -86,21 +86,21 @@ class BusyLeaderRulesTest {
                 .config("synchronous_mode", "quorum")
                 .sync("a", "bc", 1)
                 .switchover("a", "b")
-                .turn()
+                .runCycle()
                 .ends(Rule.HAND_OVER);
         leader(END, 100 * MB)
                 .config("synchronous_mode", "quorum")
                 .config("synchronous_node_count", 2)
                 .sync("a", "bc", 0)
                 .switchover("a", "b")
-                .turn()
+                .runCycle()
                 .never(Rule.HAND_OVER);
     }
 
     @Test
     void a_switchover_to_any_member_goes_to_one_without_a_backlog() {
         Given a = leader(100 * MB, END).switchover("a", null);
-        a.turn().holds(Rule.LEADS);
+        a.runCycle().holds(Rule.LEADS);
 
         assertThat(after(a, 2).ends(Rule.HAND_OVER).wrote(Rule.NAME_READY_CANDIDATE))
                 .isEqualTo(
@@ -110,12 +110,12 @@ class BusyLeaderRulesTest {
 
     @Test
     void a_failover_and_a_stopping_agent_do_not_wait() {
-        leader(100 * MB, 100 * MB).failoverTo("b").turn().ends(Rule.HAND_OVER);
+        leader(100 * MB, 100 * MB).failoverTo("b").runCycle().ends(Rule.HAND_OVER);
         assertThat(
                         leader(100 * MB, 100 * MB)
                                 .switchover("a", "b")
                                 .leaving()
-                                .turn()
+                                .runCycle()
                                 .last()
                                 .decision())
                 .isInstanceOf(Decision.Begin.class);
@@ -136,33 +136,33 @@ class BusyLeaderRulesTest {
     void a_crash_fails_over_only_if_the_successor_would_have_a_standby() {
         strict().peer("c", standbyAt(1000))
                 .down(ControlData.State.IN_PRODUCTION)
-                .turn()
+                .runCycle()
                 .passes(Rule.RELEASE_CRASHED);
         strict().peer("c", standbyAt(1000))
                 .starting(false, Duration.ofSeconds(1))
-                .turn()
+                .runCycle()
                 .ends(Rule.START_TOO_SLOW);
 
         strict().down(ControlData.State.IN_PRODUCTION)
-                .turn()
+                .runCycle()
                 .ends(Rule.START_TO_PROMOTE)
                 .because("b would have no synchronous standby");
-        strict().starting(false, Duration.ofSeconds(1)).turn().holds(Rule.NO_SUCCESSOR);
+        strict().starting(false, Duration.ofSeconds(1)).runCycle().holds(Rule.NO_SUCCESSOR);
     }
 
     @Test
-    void a_member_with_a_full_disk_would_not_be_that_standby() {
+    void a_member_with_a_full_disk_is_not_counted_as_the_successors_standby() {
         strict().peer("c", standbyAt(1000).obstacle(PromotionObstacle.STORAGE))
                 .down(ControlData.State.IN_PRODUCTION)
-                .turn()
+                .runCycle()
                 .ends(Rule.START_TO_PROMOTE);
     }
 
     @Test
-    void a_recovery_in_place_that_has_stalled_fails_over_all_the_same() {
+    void a_stalled_crash_recovery_fails_over_anyway() {
         strict().starting(false, Duration.ofMinutes(6))
                 .stalledFor(Duration.ofMinutes(5))
-                .turn()
+                .runCycle()
                 .ends(Rule.START_TOO_SLOW);
     }
 
@@ -185,7 +185,7 @@ class BusyLeaderRulesTest {
                                         null,
                                         false));
 
-        assertThat(a.turn().rules())
+        assertThat(a.runCycle().rules())
                 .containsSubsequence(Rule.SYNC_NAMES, Rule.CHECKPOINT_AFTER_PROMOTE);
     }
 
@@ -196,7 +196,7 @@ class BusyLeaderRulesTest {
     }
 
     @Test
-    void the_leaders_own_tag_does_not_hide_its_standby() {
+    void the_leaders_replicatefrom_tag_does_not_exclude_its_standby() {
         Given a =
                 given().iLead()
                         .without("c")
@@ -206,7 +206,7 @@ class BusyLeaderRulesTest {
                         .member("b", m -> m.tags(from("a")))
                         .primary(1, 1000, "", sender("b", "async", 1000));
 
-        assertThat(a.turn().ordered(Rule.SYNC_NAMES))
+        assertThat(a.runCycle().ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("b"));
     }
 

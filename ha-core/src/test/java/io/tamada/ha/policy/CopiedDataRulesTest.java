@@ -1,6 +1,6 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,37 +33,37 @@ class CopiedDataRulesTest {
                         "streaming",
                         Given.upstreamOf(source),
                         Lsn.of(sourceEnd)));
-        copy.turn();
+        copy.runCycle();
         return CopiedData.isBehind(copy.observation());
     }
 
     @Test
-    void it_is_promoted_only_on_an_operators_request() {
-        copy().nobodyLeads().turn().holds(Rule.NOT_THE_HEALTHIEST).because("has not caught up");
-        copy().nobodyLeads().failoverTo("a").turn().ends(Rule.PROMOTE);
+    void a_copy_is_promoted_only_on_an_operators_request() {
+        copy().nobodyLeads().runCycle().holds(Rule.NOT_THE_HEALTHIEST).because("has not caught up");
+        copy().nobodyLeads().failoverTo("a").runCycle().ends(Rule.PROMOTE);
     }
 
     @Test
-    void so_is_a_standby_with_a_gap_in_its_wal() {
+    void a_standby_with_a_gap_in_its_wal_is_promoted_only_on_request() {
         Given standby = given().config("synchronous_mode", "quorum").sync("b", "a", 0);
         standby.walGap = true;
-        standby.nobodyLeads().turn().holds(Rule.NOT_THE_HEALTHIEST).because("a gap in its WAL");
-        standby.failoverTo("a").turn().ends(Rule.PROMOTE);
+        standby.nobodyLeads().runCycle().holds(Rule.NOT_THE_HEALTHIEST).because("a gap in its WAL");
+        standby.failoverTo("a").runCycle().ends(Rule.PROMOTE);
     }
 
     @Test
-    void it_has_no_vote() {
+    void a_copy_has_no_vote() {
         given().config("synchronous_mode", "quorum")
                 .sync("b", "ac", 1)
                 .nobodyLeads()
                 .peer("c", standbyAt(900).obstacle(PromotionObstacle.NOT_CAUGHT_UP))
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST)
                 .because("0 of 1");
     }
 
     @Test
-    void it_has_caught_up_with_the_first_position_of_a_busy_leader() {
+    void a_copy_has_caught_up_at_the_first_position_that_a_busy_leader_reports() {
         Given copy = copy();
         assertThat(isBehind(copy, "b", 500, 1000)).isTrue();
         assertThat(isBehind(copy, "b", 999, 2000)).isTrue();
@@ -71,12 +71,12 @@ class CopiedDataRulesTest {
     }
 
     @Test
-    void catching_up_with_another_standby_proves_nothing() {
+    void a_copy_must_catch_up_with_the_leader_and_not_with_another_standby() {
         assertThat(isBehind(copy(), "c", 1000, 1000)).isTrue();
     }
 
     @Test
-    void a_copy_that_the_key_does_not_name_is_like_any_standby() {
+    void a_copy_outside_the_sync_key_is_treated_like_any_standby() {
         assertThat(CopiedData.isBehind(copy().sync("b", "c", 0).observation())).isFalse();
     }
 }

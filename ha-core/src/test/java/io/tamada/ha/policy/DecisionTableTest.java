@@ -76,7 +76,7 @@ class DecisionTableTest {
     }
 
     @Test
-    void no_two_rules_say_the_same() {
+    void no_two_rules_have_the_same_message() {
         Set<String> sentences = new HashSet<>();
         assertThat(Rule.values())
                 .allSatisfy(rule -> {
@@ -86,7 +86,7 @@ class DecisionTableTest {
     }
 
     @Test
-    void labels_fit_metrics() {
+    void rule_ids_are_valid_metric_labels() {
         Set<String> labels =
                 Arrays.stream(Rule.values()).map(Rule::label).collect(Collectors.toSet());
         assertThat(labels)
@@ -95,7 +95,7 @@ class DecisionTableTest {
     }
 
     @Test
-    void a_sentence_is_filled_as_far_as_there_is_something_to_fill_it_with() {
+    void a_message_fills_as_many_placeholders_as_there_are_details() {
         assertThat(Rule.FENCE_OLD_TIMELINE.sentence(Given.A, 3, 4))
                 .contains("local timeline 3", "cluster timeline 4");
         assertThat(Rule.FENCE_OLD_TIMELINE.sentence(Given.A, 3)).contains("timeline 3", "%s");

@@ -21,28 +21,28 @@ class DuplicateNameRulesTest {
 
     @Test
     void a_restarted_agent_takes_its_own_key_back() {
-        keyOf("deleted parent").primary().turn().passes(Rule.LEASE_REGAINED).ends(Rule.LEADS);
+        keyOf("deleted parent").primary().runCycle().passes(Rule.LEASE_REGAINED).ends(Rule.LEADS);
     }
 
     @Test
     void a_copy_waits_and_exits_when_the_key_does_not_expire() {
         Given copy = keyOf("elsewhere").down(ControlData.State.IN_PRODUCTION);
 
-        copy.turn().goes(Rule.WAIT_FOR_OWN_KEY);
-        copy.later(Duration.ofSeconds(69)).turn().goes(Rule.WAIT_FOR_OWN_KEY);
-        copy.later(Duration.ofSeconds(1)).turn().exits(Rule.DUPLICATE_NAME, 1);
+        copy.runCycle().goes(Rule.WAIT_FOR_OWN_KEY);
+        copy.later(Duration.ofSeconds(69)).runCycle().goes(Rule.WAIT_FOR_OWN_KEY);
+        copy.later(Duration.ofSeconds(1)).runCycle().exits(Rule.DUPLICATE_NAME, 1);
     }
 
     @Test
     void a_copy_that_accepts_writes_is_fenced() {
-        keyOf("elsewhere").primary().turn().fences(Rule.FENCE_WITHOUT_LEASE);
+        keyOf("elsewhere").primary().runCycle().fences(Rule.FENCE_WITHOUT_LEASE);
     }
 
     @Test
     void a_rebooted_machine_joins_when_its_old_key_has_expired() {
         Given rebooted = keyOf("before").standbyDown().leader("b");
 
-        rebooted.turn().goes(Rule.WAIT_FOR_OWN_KEY);
-        rebooted.without("a").turn().ends(Rule.START_STANDBY);
+        rebooted.runCycle().goes(Rule.WAIT_FOR_OWN_KEY);
+        rebooted.without("a").runCycle().ends(Rule.START_STANDBY);
     }
 }

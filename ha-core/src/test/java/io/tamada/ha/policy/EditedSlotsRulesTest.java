@@ -8,7 +8,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.SlotPlan;
 import java.util.List;
@@ -85,8 +85,8 @@ class EditedSlotsRulesTest {
                                 null));
     }
 
-    private static SlotPlan plan(Turn turn) {
-        return ((PostgresOrder.SyncSlots) turn.ordered(Rule.SYNC_SLOTS)).plan();
+    private static SlotPlan plan(CycleResult cycle) {
+        return ((PostgresOrder.SyncSlots) cycle.ordered(Rule.SYNC_SLOTS)).plan();
     }
 
     @ParameterizedTest
@@ -94,11 +94,11 @@ class EditedSlotsRulesTest {
     void the_primary_keeps_and_reports_a_slot_that_differs_from_its_definition(
             Map<String, String> edit) {
         Given primary = leader(edit, false);
-        Turn turn = primary.turn();
+        CycleResult cycle = primary.runCycle();
 
-        assertThat(plan(turn).wanted())
+        assertThat(plan(cycle).wanted())
                 .containsEntry("feed", new SlotPlan.Wanted(ACTUAL, Lsn.of(500), true));
-        assertThat(Problems.of(primary.observation(), turn.memory()))
+        assertThat(LocalProblems.of(primary.observation(), cycle.memory()))
                 .asString()
                 .contains("replication_slots_differ", "feed has database shop and plugin pgoutput");
     }
@@ -106,7 +106,7 @@ class EditedSlotsRulesTest {
     @ParameterizedTest
     @FieldSource("EDITS")
     void an_edit_does_not_recreate_an_invalidated_slot(Map<String, String> edit) {
-        SlotPlan plan = plan(leader(edit, true).turn());
+        SlotPlan plan = plan(leader(edit, true).runCycle());
 
         assertThat(plan.wanted()).doesNotContainKey("feed");
         assertThat(plan.ignored()).extracting(SlotDefinition.Matcher::name).contains("feed");
@@ -114,13 +114,13 @@ class EditedSlotsRulesTest {
 
     @ParameterizedTest
     @FieldSource("EDITS")
-    void a_standby_goes_on_advancing_its_copy(Map<String, String> edit) {
-        assertThat(plan(standby(edit).turn()).wanted())
+    void a_standby_keeps_advancing_its_copy_of_an_edited_slot(Map<String, String> edit) {
+        assertThat(plan(standby(edit).runCycle()).wanted())
                 .containsEntry("feed", new SlotPlan.Wanted(ACTUAL, Lsn.of(600), false));
     }
 
     @Test
     void a_standby_asks_whether_the_leader_has_the_slot_as_it_is_now_defined() {
-        standby(EDITS.getFirst()).turn().passes(Rule.CHECK_LOGICAL_SLOTS);
+        standby(EDITS.getFirst()).runCycle().passes(Rule.CHECK_LOGICAL_SLOTS);
     }
 }

@@ -34,15 +34,15 @@ class FollowerRulesTest {
 
     @Test
     void a_standby_that_streams_from_the_leader_has_nothing_to_do() {
-        given().turn().goes(Rule.FOLLOWS).holdsFor(Duration.ofSeconds(10));
+        given().runCycle().goes(Rule.FOLLOWS).holdsFor(Duration.ofSeconds(10));
     }
 
     @Test
-    void a_standby_that_does_not_stream_yet_looks_again_soon() {
+    void a_standby_that_does_not_stream_yet_is_checked_again_soon() {
         Given member = given().postgres(standby(1, 1000, upstreamOf("b"), null));
 
-        member.turn().holds(Rule.FOLLOWS).holdsFor(Duration.ofMillis(200));
-        member.later(Duration.ofSeconds(5)).turn().holdsFor(Duration.ofSeconds(1));
+        member.runCycle().holds(Rule.FOLLOWS).holdsFor(Duration.ofMillis(200));
+        member.later(Duration.ofSeconds(5)).runCycle().holdsFor(Duration.ofSeconds(1));
     }
 
     // ---- logical slots
@@ -65,13 +65,13 @@ class FollowerRulesTest {
 
     @Test
     void a_logical_slot_that_the_leader_has_is_copied() {
-        Turn turn = logicalSlot().without("c").turn();
-        turn.goes(Rule.SYNC_SLOTS, Rule.CHECK_LOGICAL_SLOTS, Rule.COPY_LOGICAL_SLOTS)
+        CycleResult cycle = logicalSlot().without("c").runCycle();
+        cycle.goes(Rule.SYNC_SLOTS, Rule.CHECK_LOGICAL_SLOTS, Rule.COPY_LOGICAL_SLOTS)
                 .begins(
                         Rule.COPY_LOGICAL_SLOTS,
                         new PostgresTask.CopyLogicalSlots(upstreamOf("b"), Set.of("cdc")));
-        turn.after().turn().goes(Rule.SYNC_SLOTS, Rule.FOLLOWS).because("not due yet");
-        turn.after().later(Duration.ofSeconds(10)).turn().ends(Rule.COPY_LOGICAL_SLOTS);
+        cycle.after().runCycle().goes(Rule.SYNC_SLOTS, Rule.FOLLOWS).because("not due yet");
+        cycle.after().later(Duration.ofSeconds(10)).runCycle().ends(Rule.COPY_LOGICAL_SLOTS);
     }
 
     @Test
@@ -79,7 +79,7 @@ class FollowerRulesTest {
         logicalSlot()
                 .without("c")
                 .postgres(standby(1, 800, upstreamOf("b"), null))
-                .turn()
+                .runCycle()
                 .ends(Rule.FOLLOWS)
                 .because("lacks the WAL of their consumers");
     }
@@ -89,7 +89,7 @@ class FollowerRulesTest {
         logicalSlot()
                 .without("c")
                 .postgres(standby(1, 1000, upstreamOf("b"), null))
-                .turn()
+                .runCycle()
                 .ends(Rule.COPY_LOGICAL_SLOTS);
     }
 
@@ -120,21 +120,21 @@ class FollowerRulesTest {
     }
 
     @Test
-    void a_logical_slot_that_is_here_is_not_copied() {
-        copied(false).turn().ends(Rule.FOLLOWS).never(Rule.PROVE_LOGICAL_SLOTS);
+    void a_logical_slot_that_already_exists_is_not_copied() {
+        copied(false).runCycle().ends(Rule.FOLLOWS).never(Rule.PROVE_LOGICAL_SLOTS);
     }
 
     @Test
     void the_leader_is_asked_until_a_copied_slot_is_known_to_work() {
-        Turn turn = copied(true).turn();
-        turn.ends(Rule.FOLLOWS);
-        assertThat(turn.ordered(Rule.PROVE_LOGICAL_SLOTS))
+        CycleResult cycle = copied(true).runCycle();
+        cycle.ends(Rule.FOLLOWS);
+        assertThat(cycle.ordered(Rule.PROVE_LOGICAL_SLOTS))
                 .isEqualTo(new PostgresOrder.ProveSlots(upstreamOf("b"), "a"));
-        assertThat(copied(true).tag("replicatefrom", "c").turn().ordered(Rule.PROVE_LOGICAL_SLOTS))
+        assertThat(copied(true).tag("replicatefrom", "c").runCycle().ordered(Rule.PROVE_LOGICAL_SLOTS))
                 .isEqualTo(new PostgresOrder.ProveSlots(upstreamOf("b"), "c"));
         copied(true)
                 .member("b", m -> m.role(MemberRole.REPLICA))
-                .turn()
+                .runCycle()
                 .never(Rule.PROVE_LOGICAL_SLOTS);
     }
 
@@ -142,60 +142,60 @@ class FollowerRulesTest {
     void a_logical_slot_that_the_leader_does_not_have_yet_is_waited_for() {
         logicalSlot()
                 .store(v -> v.status(new ClusterStatus(Lsn.of(1000), Map.of(), Set.of())))
-                .turn()
+                .runCycle()
                 .ends(Rule.FOLLOWS);
     }
 
     @Test
     void nothing_is_copied_from_a_leader_that_is_no_primary_yet() {
-        logicalSlot().member("b", m -> m.role(MemberRole.REPLICA)).turn().ends(Rule.FOLLOWS);
+        logicalSlot().member("b", m -> m.role(MemberRole.REPLICA)).runCycle().ends(Rule.FOLLOWS);
     }
 
     // ---- starting
 
     @Test
-    void a_standby_that_starts_and_waits_for_wal_of_a_former_leader_is_pointed_at_the_new_one() {
-        Turn turn = given().startingFrom(upstreamOf("c")).turn();
-        turn.goes(Rule.COMPARE_WITH_LEADER, Rule.FOLLOW, Rule.NOT_READY_TO_FOLLOW);
-        assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
+    void a_starting_standby_that_waits_for_a_former_leader_is_pointed_at_the_new_one() {
+        CycleResult cycle = given().startingFrom(upstreamOf("c")).runCycle();
+        cycle.goes(Rule.COMPARE_WITH_LEADER, Rule.FOLLOW, Rule.NOT_READY_TO_FOLLOW);
+        assertThat(cycle.memory().rewind()).isEqualTo(new RewindState.Check());
     }
 
     @Test
-    void a_standby_that_starts_is_restarted_where_a_signal_does_not_change_its_source() {
+    void a_starting_standby_is_restarted_if_a_reload_cannot_change_its_upstream() {
         given().startingFrom(upstreamOf("c"))
                 .orderEnds(Rule.FOLLOW, new OrderResult.NeedsRestart("old version"))
-                .turn()
+                .runCycle()
                 .ends(Rule.FOLLOW_BY_RESTART);
     }
 
     @Test
-    void a_standby_that_starts_from_the_leader_is_left_alone() {
-        given().startingFrom(upstreamOf("b")).turn().goes(Rule.NOT_READY_TO_FOLLOW);
+    void a_starting_standby_that_follows_the_leader_is_left_alone() {
+        given().startingFrom(upstreamOf("b")).runCycle().goes(Rule.NOT_READY_TO_FOLLOW);
     }
 
     @Test
     void in_a_standby_cluster_the_leader_that_is_followed_is_called_a_standby_leader() {
-        given().standbyCluster().turn().holds(Rule.FOLLOWS_STANDBY_LEADER);
+        given().standbyCluster().runCycle().holds(Rule.FOLLOWS_STANDBY_LEADER);
     }
 
     @Test
     void a_new_configuration_is_applied_first() {
-        given().notConfigured().turn().goes(Rule.CONFIGURE, Rule.FOLLOWS);
+        given().notConfigured().runCycle().goes(Rule.CONFIGURE, Rule.FOLLOWS);
     }
 
     @Test
-    void a_configuration_that_could_not_be_applied_is_tried_again_in_the_next_turn() {
-        Turn turn =
+    void a_failed_configuration_change_is_retried_in_the_next_cycle() {
+        CycleResult cycle =
                 given().notConfigured()
                         .orderEnds(Rule.CONFIGURE, new OrderResult.Failed("disk full"))
-                        .turn();
-        turn.goes(Rule.CONFIGURE, Rule.FOLLOWS).because("disk full");
-        assertThat(turn.memory().agent().configured()).isNull();
+                        .runCycle();
+        cycle.goes(Rule.CONFIGURE, Rule.FOLLOWS).because("disk full");
+        assertThat(cycle.memory().agent().configured()).isNull();
     }
 
     @Test
-    void slots_are_brought_in_line_when_they_are_not() {
-        given().config("postgresql", Map.of()).turn().goes(Rule.SYNC_SLOTS, Rule.FOLLOWS);
+    void slots_that_differ_from_the_plan_are_synchronized() {
+        given().config("postgresql", Map.of()).runCycle().goes(Rule.SYNC_SLOTS, Rule.FOLLOWS);
     }
 
     /// A standby with these slots, while the leader says that the one of `c` has come to 800.
@@ -215,27 +215,27 @@ class FollowerRulesTest {
         return given().config("postgresql", Map.of())
                 .store(v -> v.status(status))
                 .postgres(standby)
-                .turn()
+                .runCycle()
                 .decision(Rule.SYNC_SLOTS);
     }
 
     @Test
-    void slots_that_are_merely_behind_are_advanced_without_asking_the_store_anew() {
+    void slots_that_are_only_behind_are_advanced_without_reading_the_dcs_again() {
         SlotFacts behind = SlotFacts.physical(false, Lsn.of(700));
-        assertThat(slotsLookedAfter(Map.of("b", behind, "c", behind)).suitsRecentView()).isTrue();
+        assertThat(slotsLookedAfter(Map.of("b", behind, "c", behind)).allowsCachedView()).isTrue();
         assertThat(slotsLookedAfter(Map.of("b", behind, "c", behind, "x", behind)))
                 .as("x is to be dropped")
-                .matches(decision -> !decision.suitsRecentView());
+                .matches(decision -> !decision.allowsCachedView());
     }
 
     @Test
-    void a_replay_that_waits_for_parameters_goes_on() {
-        given().postgres(replayPaused()).turn().goes(Rule.RESUME_REPLAY, Rule.FOLLOWS);
+    void replay_that_was_paused_for_a_parameter_change_is_resumed() {
+        given().postgres(replayPaused()).runCycle().goes(Rule.RESUME_REPLAY, Rule.FOLLOWS);
     }
 
     @Test
-    void a_replay_that_was_paused_by_hand_stays_so_while_the_cluster_is_paused() {
-        given().paused().postgres(replayPaused()).turn().goes(Rule.FOLLOWS);
+    void manually_paused_replay_is_not_resumed_while_the_cluster_is_paused() {
+        given().paused().postgres(replayPaused()).runCycle().goes(Rule.FOLLOWS);
     }
 
     @Test
@@ -243,7 +243,7 @@ class FollowerRulesTest {
         Given delayed = given().postgres(replayPaused());
         delayed.delaysReplay = true;
 
-        delayed.turn().goes(Rule.FOLLOWS);
+        delayed.runCycle().goes(Rule.FOLLOWS);
     }
 
     @Test
@@ -263,7 +263,7 @@ class FollowerRulesTest {
                                                 Set.of())));
         delayed.delaysReplay = true;
 
-        delayed.turn().never(Rule.COPY_LOGICAL_SLOTS);
+        delayed.runCycle().never(Rule.COPY_LOGICAL_SLOTS);
     }
 
     private static LocalPostgres replayPaused() {
@@ -288,23 +288,23 @@ class FollowerRulesTest {
 
     @Test
     void a_new_leader_is_followed() {
-        Turn turn = cHasWon().turn();
-        turn.passes(Rule.FOLLOW);
-        assertThat(turn.ordered(Rule.FOLLOW))
+        CycleResult cycle = cHasWon().runCycle();
+        cycle.passes(Rule.FOLLOW);
+        assertThat(cycle.ordered(Rule.FOLLOW))
                 .isEqualTo(new PostgresOrder.Follow(upstreamOf("c"), false));
-        assertThat(turn.memory().rewind().isPending()).isTrue();
+        assertThat(cycle.memory().rewind().isPending()).isTrue();
     }
 
     @Test
     void a_new_leader_is_followed_in_pause_too() {
-        cHasWon().paused().turn().passes(Rule.FOLLOW);
+        cHasWon().paused().runCycle().passes(Rule.FOLLOW);
     }
 
     @Test
     void where_a_reload_is_not_enough_the_server_is_restarted() {
         cHasWon()
                 .orderEnds(Rule.FOLLOW, new OrderResult.NeedsRestart("version 11"))
-                .turn()
+                .runCycle()
                 .begins(
                         Rule.FOLLOW_BY_RESTART,
                         new PostgresTask.Restart(upstreamOf("c"), Duration.ofMinutes(5)))
@@ -312,85 +312,85 @@ class FollowerRulesTest {
     }
 
     @Test
-    void an_order_to_follow_that_failed_is_given_again_in_the_next_turn() {
+    void a_failed_change_of_the_upstream_is_retried_in_the_next_cycle() {
         cHasWon()
                 .orderEnds(Rule.FOLLOW, new OrderResult.Failed("disk full"))
-                .turn()
+                .runCycle()
                 .goes(Rule.FOLLOW, Rule.FOLLOWS);
     }
 
     @Test
     void replicatefrom_names_the_member_to_follow() {
-        Turn turn = given().tag("replicatefrom", "c").turn();
-        assertThat(turn.ordered(Rule.FOLLOW))
+        CycleResult cycle = given().tag("replicatefrom", "c").runCycle();
+        assertThat(cycle.ordered(Rule.FOLLOW))
                 .isEqualTo(new PostgresOrder.Follow(upstreamOf("c"), false));
     }
 
     @Test
-    void replicatefrom_a_member_that_is_gone_means_the_leader() {
-        given().tag("replicatefrom", "gone").turn().goes(Rule.FOLLOWS);
+    void replicatefrom_an_absent_member_falls_back_to_the_leader() {
+        given().tag("replicatefrom", "gone").runCycle().goes(Rule.FOLLOWS);
     }
 
     @Test
-    void replicatefrom_myself_means_the_leader() {
-        given().tag("replicatefrom", "a").turn().goes(Rule.FOLLOWS);
+    void replicatefrom_the_member_itself_falls_back_to_the_leader() {
+        given().tag("replicatefrom", "a").runCycle().goes(Rule.FOLLOWS);
     }
 
     /// Neither would get any WAL.
     @Test
-    void replicatefrom_a_member_that_is_to_follow_me_means_the_leader() {
+    void a_replicatefrom_cycle_falls_back_to_the_leader() {
         given().tag("replicatefrom", "c")
                 .member("c", m -> m.tags(new Tags(Map.of("replicatefrom", "a"))))
-                .turn()
+                .runCycle()
                 .goes(Rule.FOLLOWS);
     }
 
     /// One of two that name each other leads.
     @Test
-    void replicatefrom_the_leader_means_the_leader_whomever_that_one_names() {
+    void replicatefrom_the_leader_ignores_the_leaders_own_tag() {
         given().tag("replicatefrom", "b")
                 .member("b", m -> m.tags(new Tags(Map.of("replicatefrom", "a"))))
-                .turn()
+                .runCycle()
                 .goes(Rule.FOLLOWS);
     }
 
     @Test
     void nostream_follows_nobody() {
-        Turn turn = given().tag("nostream", true).turn();
-        assertThat(turn.ordered(Rule.FOLLOW))
+        CycleResult cycle = given().tag("nostream", true).runCycle();
+        assertThat(cycle.ordered(Rule.FOLLOW))
                 .isEqualTo(new PostgresOrder.Follow(Upstream.none(), false));
     }
 
     @Test
-    void a_leader_that_publishes_nothing_can_not_be_followed_yet() {
-        Turn turn =
+    void a_leader_without_a_member_key_cannot_be_followed_yet() {
+        CycleResult cycle =
                 given().postgres(Given.streaming(1, 1000, Given.upstreamOf("c")))
                         .without("b")
-                        .turn();
-        assertThat(turn.ordered(Rule.FOLLOW))
+                        .runCycle();
+        assertThat(cycle.ordered(Rule.FOLLOW))
                 .isEqualTo(new PostgresOrder.Follow(Upstream.none(), false));
     }
 
     @Test
-    void in_pause_a_leader_that_publishes_nothing_changes_nothing() {
-        given().paused().without("b").turn().goes(Rule.FOLLOWS);
+    void in_pause_the_upstream_is_kept_if_the_leader_has_no_member_key() {
+        given().paused().without("b").runCycle().goes(Rule.FOLLOWS);
     }
 
     // ---- divergence
 
     @Test
-    void a_stream_that_does_not_come_is_a_reason_to_compare() {
+    void timelines_are_compared_if_streaming_does_not_start() {
         given().rewind(new RewindState.Unsuspected())
                 .postgres(standby(1, 1000, upstreamOf("b"), null))
-                .turn()
+                .runCycle()
                 .goes(Rule.COMPARE_WITH_LEADER, Rule.FOLLOWS);
     }
 
     @Test
-    void a_leader_on_a_newer_timeline_whose_stream_does_not_come_is_compared_with() {
+    void timelines_are_compared_if_streaming_from_a_newer_timeline_does_not_start() {
         given().member("b", m -> m.timeline(Timeline.of(2)))
                 .postgres(standby(1, 1000, upstreamOf("b"), null))
-                .turn()
+                .runCycle()
                 .goes(Rule.COMPARE_WITH_LEADER, Rule.FOLLOWS);
     }
 
@@ -398,42 +398,42 @@ class FollowerRulesTest {
     void diverged_data_is_rewound() {
         given().rewind(new RewindState.Check())
                 .compared(new Divergence.Diverged("beyond the fork"))
-                .turn()
+                .runCycle()
                 .begins(Rule.REWIND, new PostgresTask.Rewind(upstreamOf("b")))
                 .because("beyond the fork");
     }
 
     @Test
-    void what_can_not_be_compared_yet_does_not_keep_a_running_standby_from_going_on() {
-        Turn turn =
+    void a_running_standby_continues_while_timelines_cannot_be_compared() {
+        CycleResult cycle =
                 given().rewind(new RewindState.Check())
                         .compared(new Divergence.Undecided("no route"))
-                        .turn();
-        turn.goes(Rule.COMPARE_WITH_LEADER, Rule.FOLLOWS);
-        assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
+                        .runCycle();
+        cycle.goes(Rule.COMPARE_WITH_LEADER, Rule.FOLLOWS);
+        assertThat(cycle.memory().rewind()).isEqualTo(new RewindState.Check());
     }
 
     @Test
-    void what_has_not_been_compared_yet_does_not_stream() {
+    void a_standby_does_not_stream_before_timelines_are_compared() {
         given().rewind(new RewindState.Check())
                 .postgres(standby(1, 1000, Upstream.none(), null))
                 .compared(new Divergence.Undecided("no route"))
-                .turn()
+                .runCycle()
                 .goes(Rule.COMPARE_WITH_LEADER, Rule.DIVERGENCE_UNKNOWN);
     }
 
     /// There never will be anybody to compare with.
     @Test
-    void in_a_standby_cluster_that_lives_on_an_archive_nothing_is_compared() {
+    void a_standby_cluster_fed_only_by_an_archive_compares_no_timelines() {
         Given archive =
                 given().config("standby_cluster", Map.of("restore_command", "cp /archive/%f %p"))
                         .compared(new Divergence.Undecided("there is no source to compare with"));
         archive.rewind(new RewindState.Check())
                 .postgres(standby(1, 1000, Upstream.none(), null))
-                .turn()
+                .runCycle()
                 .goes(Rule.FOLLOW, Rule.FOLLOWS_STANDBY_LEADER);
         archive.standbyDown()
-                .turn()
+                .runCycle()
                 .begins(
                         Rule.START_STANDBY,
                         new PostgresTask.StartStandby(
@@ -442,16 +442,16 @@ class FollowerRulesTest {
 
     /// The other cluster's server may be a standby itself, and never answer.
     @Test
-    void in_a_standby_cluster_the_local_leader_is_followed_without_an_answer_from_the_other() {
+    void the_standby_leader_is_followed_even_if_the_remote_source_does_not_respond() {
         Given silent =
                 given().standbyCluster()
                         .rewind(new RewindState.Check())
                         .compared(new Divergence.Undecided("it is in recovery"));
         silent.postgres(standby(1, 1000, Upstream.none(), null))
-                .turn()
+                .runCycle()
                 .goes(Rule.COMPARE_WITH_LEADER, Rule.FOLLOW, Rule.FOLLOWS_STANDBY_LEADER);
         silent.standbyDown()
-                .turn()
+                .runCycle()
                 .begins(
                         Rule.START_STANDBY,
                         new PostgresTask.StartStandby(
@@ -459,10 +459,10 @@ class FollowerRulesTest {
     }
 
     @Test
-    void what_was_compared_streams() {
+    void a_standby_streams_after_timelines_are_compared() {
         given().rewind(new RewindState.Check())
                 .postgres(standby(1, 1000, Upstream.none(), null))
-                .turn()
+                .runCycle()
                 .goes(Rule.COMPARE_WITH_LEADER, Rule.FOLLOW, Rule.FOLLOWS);
     }
 
@@ -470,38 +470,38 @@ class FollowerRulesTest {
 
     @Test
     void a_primary_that_does_not_lead_is_stopped() {
-        Turn turn = given().primary().turn();
-        turn.fences(Rule.FENCE_STALE_PRIMARY).because("the leader is b");
-        assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
+        CycleResult cycle = given().primary().runCycle();
+        cycle.fences(Rule.FENCE_STALE_PRIMARY).because("the leader is b");
+        assertThat(cycle.memory().rewind()).isEqualTo(new RewindState.Check());
     }
 
     @Test
-    void a_primary_that_can_not_be_asked_and_does_not_lead_is_stopped() {
-        given().unresponsive(true, Duration.ZERO).turn().fences(Rule.FENCE_STALE_PRIMARY);
+    void an_unresponsive_primary_that_is_not_the_leader_is_stopped() {
+        given().unresponsive(true, Duration.ZERO).runCycle().fences(Rule.FENCE_STALE_PRIMARY);
     }
 
     @Test
     void a_primary_that_is_starting_and_does_not_lead_is_stopped() {
-        given().starting(false, Duration.ZERO).turn().fences(Rule.FENCE_STALE_PRIMARY);
+        given().starting(false, Duration.ZERO).runCycle().fences(Rule.FENCE_STALE_PRIMARY);
     }
 
     @Test
     void a_primary_that_waits_for_its_clients_to_leave_and_does_not_lead_is_stopped() {
-        given().stoppingPrimary(null).turn().fences(Rule.FENCE_STALE_PRIMARY);
+        given().stoppingPrimary(null).runCycle().fences(Rule.FENCE_STALE_PRIMARY);
     }
 
     @Test
-    void a_primary_that_was_told_of_another_leader_is_stopped() {
+    void a_primary_that_learns_of_another_leader_is_stopped() {
         given().leader(null)
                 .primary()
                 .promised("b", Duration.ofSeconds(10))
-                .turn()
+                .runCycle()
                 .fences(Rule.FENCE_STALE_PRIMARY);
     }
 
     @Test
-    void in_pause_a_primary_that_does_not_lead_runs_on() {
-        given().paused().primary().turn().goes(Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE);
+    void in_pause_a_primary_that_is_not_the_leader_keeps_running() {
+        given().paused().primary().runCycle().goes(Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE);
     }
 
     @Test
@@ -509,44 +509,44 @@ class FollowerRulesTest {
         given().paused()
                 .primary()
                 .request(new OperatorRequest.Restart(RestartFilter.NONE))
-                .turn()
+                .runCycle()
                 .begins(Rule.RESTART, PostgresTask.Restart.class);
     }
 
     // ---- not ready
 
     @Test
-    void a_standby_that_starts_is_waited_for() {
-        given().starting(true, Duration.ofHours(1)).turn().goes(Rule.NOT_READY_TO_FOLLOW);
+    void a_starting_standby_is_waited_for() {
+        given().starting(true, Duration.ofHours(1)).runCycle().goes(Rule.NOT_READY_TO_FOLLOW);
     }
 
     @Test
-    void a_standby_that_can_not_be_asked_is_waited_for() {
-        given().unresponsive(false, Duration.ofHours(1)).turn().goes(Rule.NOT_READY_TO_FOLLOW);
+    void an_unresponsive_standby_is_waited_for() {
+        given().unresponsive(false, Duration.ofHours(1)).runCycle().goes(Rule.NOT_READY_TO_FOLLOW);
     }
 
     @Test
-    void a_standby_that_never_ends_starting_can_be_made_anew() {
+    void a_standby_that_never_finishes_starting_can_be_reinitialized() {
         given().starting(true, Duration.ofHours(1))
                 .request(new OperatorRequest.Reinitialize(false, false))
-                .turn()
+                .runCycle()
                 .begins(Rule.REINITIALIZE, PostgresTask.Reinitialize.class);
     }
 
     // ---- a promise
 
     @Test
-    void a_primary_that_goes_on_without_the_store_leads_as_long_as_the_promise_runs() {
-        given().leader(null).promised("b", Duration.ofSeconds(29)).turn().goes(Rule.FOLLOWS);
+    void a_primary_is_followed_without_the_dcs_until_the_consent_expires() {
+        given().leader(null).promised("b", Duration.ofSeconds(29)).runCycle().goes(Rule.FOLLOWS);
     }
 
     @Test
-    void a_promise_ends_with_the_ttl() {
+    void failsafe_consent_expires_after_one_ttl() {
         given().nobodyLeads()
                 .promised("b", Duration.ofSeconds(30))
-                .peer("b", Answers.standbyAt(1000))
-                .peer("c", Answers.standbyAt(1000))
-                .turn()
+                .peer("b", PeerAnswerBuilder.standbyAt(1000))
+                .peer("c", PeerAnswerBuilder.standbyAt(1000))
+                .runCycle()
                 .passes(Rule.WIN_RACE);
     }
 }

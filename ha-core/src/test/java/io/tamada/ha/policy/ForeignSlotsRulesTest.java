@@ -8,7 +8,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.internal.MemberExtras;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.questions.slots.ForeignSlots;
 import io.tamada.ha.policy.questions.slots.LostSlots;
 import io.tamada.ha.policy.questions.slots.SlotPlanner;
@@ -78,7 +78,7 @@ class ForeignSlotsRulesTest {
     }
 
     private static Given synced(Given given) {
-        var order = (PostgresOrder.SyncSlots) given.turn().ordered(Rule.SYNC_SLOTS);
+        var order = (PostgresOrder.SyncSlots) given.runCycle().ordered(Rule.SYNC_SLOTS);
         given.slotRecord = record(given).planned(order.plan());
         return given;
     }
@@ -101,7 +101,7 @@ class ForeignSlotsRulesTest {
     }
 
     @Test
-    void a_primary_keeps_the_slots_of_other_programs_and_names_them() {
+    void a_primary_keeps_and_reports_the_slots_of_other_programs() {
         Given primary = primary(cluster(), THEIRS);
 
         assertThat(dropped(primary)).isEmpty();
@@ -153,7 +153,7 @@ class ForeignSlotsRulesTest {
     }
 
     @Test
-    void a_demoted_primary_keeps_them_until_it_follows_another_primary() {
+    void a_demoted_primary_keeps_foreign_slots_until_it_follows_another_primary() {
         Given primary = primary(cluster(), THEIRS);
 
         assertThat(dropped(standby(later(primary, cluster().leader(null)), THEIRS))).isEmpty();
@@ -183,11 +183,11 @@ class ForeignSlotsRulesTest {
     }
 
     @Test
-    void a_former_primary_names_the_failover_slot_that_it_may_not_drop() {
+    void a_former_primary_reports_a_failover_slot_that_it_may_not_drop() {
         Given stale = standby(ignoring(), failoverSlot(false));
 
         assertThat(dropped(stale)).isEmpty();
-        assertThat(Problems.of(stale.observation(), stale.observation().memory()))
+        assertThat(LocalProblems.of(stale.observation(), stale.observation().memory()))
                 .singleElement()
                 .asString()
                 .contains("stale_failover_slot", "[capture]");
@@ -196,7 +196,7 @@ class ForeignSlotsRulesTest {
                                 standby(ignoring(), failoverSlot(true)),
                                 standby(ignoring().leader(null), failoverSlot(false)),
                                 standby(cluster(), failoverSlot(false))))
-                .allMatch(given -> ForeignSlots.leftovers(given.observation()) == null);
+                .allMatch(given -> ForeignSlots.staleFailoverSlotAlarm(given.observation()) == null);
     }
 
     @Test
@@ -240,7 +240,7 @@ class ForeignSlotsRulesTest {
     private static void assertLost(Given primary) {
         assertThat(plan(primary).wanted()).doesNotContainKey("feed");
         assertThat(LostSlots.problem(primary.observation())).asString().contains("[feed]");
-        primary.turn();
+        primary.runCycle();
         assertThat(primary.view.status().slots()).containsEntry("feed", Lsn.ZERO);
     }
 

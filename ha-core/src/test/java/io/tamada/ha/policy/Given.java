@@ -146,7 +146,7 @@ final class Given {
                         .status(new ClusterStatus(Lsn.of(1000), Map.of(), Set.of()))
                         .build();
         postgres = streaming(1, 1000, Upstreams.ofMember(view.member(B)));
-        Remembered draft = new Remembered(Memory.EMPTY);
+        MemoryFixture draft = new MemoryFixture(Memory.EMPTY);
         draft.lastHealthy = view;
         // It follows the leader until the test begins, however much later that is.
         draft.leaderSeenNanos = Long.MAX_VALUE / 2;
@@ -218,7 +218,7 @@ final class Given {
 
     Given sync(String leader, String voters, int quorum) {
         return knownStore(v ->
-                v.sync(SyncState.of(MemberName.of(leader), QuorumWorld.members(voters), quorum)));
+                v.sync(SyncState.of(MemberName.of(leader), QuorumModel.members(voters), quorum)));
     }
 
     Given optime(long position) {
@@ -563,8 +563,8 @@ final class Given {
         return this;
     }
 
-    Given remember(Consumer<Remembered> change) {
-        Remembered draft = new Remembered(memory);
+    Given remember(Consumer<MemoryFixture> change) {
+        MemoryFixture draft = new MemoryFixture(memory);
         change.accept(draft);
         memory = draft.build();
         return this;
@@ -623,7 +623,7 @@ final class Given {
 
     // ---- what comes of what is done
 
-    Given peer(String name, Answers answer) {
+    Given peer(String name, PeerAnswerBuilder answer) {
         peers.put(MemberName.of(name), answer.said());
         return this;
     }
@@ -857,7 +857,7 @@ final class Given {
 
     /// Decides, does what can be done at once, and decides again, until there is something to wait
     /// for.
-    Turn turn() {
+    CycleResult runCycle() {
         List<Step> steps = new ArrayList<>();
         evidence = Evidence.NONE;
         String silenceBefore = silence;
@@ -876,7 +876,7 @@ final class Given {
             if (outcome == null) {
                 evidence = Evidence.NONE;
                 silence = silenceBefore;
-                return new Turn(steps, this);
+                return new CycleResult(steps, this);
             }
             // As in the engine, the rest of the cycle has no view.
             if (outcome instanceof Outcome.OfWrite(WriteResult.Unknown(String problem))) {
@@ -884,7 +884,7 @@ final class Given {
             }
             evidence = evidence.with(step.decision().rule(), outcome);
         }
-        throw new AssertionError("no end: " + new Turn(steps, this).rules());
+        throw new AssertionError("no end: " + new CycleResult(steps, this).rules());
     }
 
     /// @return null where a new look has to show what came of it

@@ -1,6 +1,6 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,15 +24,15 @@ class HandoverRulesTest {
 
     @Test
     void the_primary_is_not_stopped_for_a_candidate_that_does_not_stream() {
-        Turn turn =
+        CycleResult cycle =
                 given().iLead()
                         .primary()
                         .member("b", m -> m.replicationState(null))
                         .switchover("a", "b")
                         .peer("b", standbyAt(1000))
-                        .turn();
+                        .runCycle();
 
-        assertThat(turn.never(Rule.HAND_OVER).decided(Rule.CLEAR_REQUEST).says())
+        assertThat(cycle.never(Rule.HAND_OVER).decided(Rule.CLEAR_REQUEST).says())
                 .contains("no WAL is streaming to [b]");
     }
 
@@ -40,9 +40,9 @@ class HandoverRulesTest {
     void the_old_primary_stays_when_the_candidate_lacks_the_checkpoint_record() {
         Given leader = stopped(SteppingDown.Why.SWITCHOVER).peer("b", standbyAt(1000));
 
-        leader.turn().holds(Rule.WAIT_FOR_CANDIDATE);
+        leader.runCycle().holds(Rule.WAIT_FOR_CANDIDATE);
         leader.later(Duration.ofSeconds(10))
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_SUCCESSORS, Rule.CLEAR_REQUEST, Rule.GO_ON_LEADING);
     }
 
@@ -50,15 +50,15 @@ class HandoverRulesTest {
     void a_failover_releases_the_lease_whatever_the_candidate_has() {
         stopped(SteppingDown.Why.FAILOVER)
                 .peer("b", standbyAt(1))
-                .turn()
+                .runCycle()
                 .passes(Rule.RELEASE_STEPPING_DOWN);
     }
 
     @Test
-    void a_candidate_that_lacks_wal_leaves_the_lease_though_it_was_released() {
+    void a_candidate_that_lacks_wal_does_not_acquire_the_released_lease() {
         appointed()
                 .optime(1001)
-                .turn()
+                .runCycle()
                 .never(Rule.WIN_RACE)
                 .because("last WAL of the former leader");
     }
@@ -68,21 +68,21 @@ class HandoverRulesTest {
         appointed()
                 .store(v -> v.withoutMember(Given.B))
                 .peer("c", standbyAt(1001))
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST);
         appointed()
                 .store(v -> v.withoutMember(Given.B))
                 .peer("c", standbyAt(1000).tag("failover_priority", 9))
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
     }
 
     @Test
-    void nobody_waits_for_a_candidate_that_has_less() {
+    void nobody_waits_for_a_candidate_that_has_less_wal() {
         given().nobodyLeads()
                 .switchover("b", "c")
                 .peer("c", standbyAt(999).generation("b@b"))
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
     }
 
@@ -90,13 +90,13 @@ class HandoverRulesTest {
     void a_live_member_that_answers_slowly_is_asked_again_for_a_bounded_time() {
         Given candidate = given().nobodyLeads();
 
-        candidate.turn().holds(Rule.WAIT_FOR_LIVE_PEERS).because("[c]");
-        candidate.later(Duration.ofSeconds(5)).turn().holds(Rule.WAIT_FOR_LIVE_PEERS);
-        candidate.later(Duration.ofSeconds(1)).turn().passes(Rule.WIN_RACE);
+        candidate.runCycle().holds(Rule.WAIT_FOR_LIVE_PEERS).because("[c]");
+        candidate.later(Duration.ofSeconds(5)).runCycle().holds(Rule.WAIT_FOR_LIVE_PEERS);
+        candidate.later(Duration.ofSeconds(1)).runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
     void a_member_whose_key_has_expired_is_not_waited_for() {
-        given().nobodyLeads().store(v -> v.withoutMember(Given.C)).turn().passes(Rule.WIN_RACE);
+        given().nobodyLeads().store(v -> v.withoutMember(Given.C)).runCycle().passes(Rule.WIN_RACE);
     }
 }

@@ -1,6 +1,6 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import io.tamada.ha.model.ControlData;
 import io.tamada.ha.model.Finding;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.state.SteppingDown;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskResult;
@@ -26,14 +26,14 @@ class HostRulesTest {
     }
 
     private static List<Finding> problems(Given member) {
-        return Problems.of(member.observation(), Memory.EMPTY);
+        return LocalProblems.of(member.observation(), Memory.EMPTY);
     }
 
     @Test
     void a_leader_keeps_its_lease_while_it_can_still_start_in_time() {
         Given leader = unreadLeader().hostFault(BRIEFLY);
 
-        leader.turn().holds(Rule.WAIT_FOR_HOST).never(Rule.RELEASE_HOST_FAULT);
+        leader.runCycle().holds(Rule.WAIT_FOR_HOST).never(Rule.RELEASE_HOST_FAULT);
         assertThat(problems(leader)).isEmpty();
     }
 
@@ -42,13 +42,13 @@ class HostRulesTest {
         unreadLeader()
                 .config("primary_start_timeout", 0)
                 .hostFault(BRIEFLY)
-                .turn()
+                .runCycle()
                 .passes(Rule.RELEASE_HOST_FAULT);
         given().iLead()
                 .config("primary_start_timeout", 0)
                 .down((ControlData) null)
                 .hostFault(BRIEFLY)
-                .turn()
+                .runCycle()
                 .never(Rule.RELEASE_HOST_FAULT)
                 .holds(Rule.WAIT_FOR_HOST);
     }
@@ -61,8 +61,8 @@ class HostRulesTest {
                         given().iLead().down((ControlData) null),
                         switchingOver(),
                         switchingOver().paused())) {
-            leader.hostFault(Duration.ofSeconds(29)).turn().never(Rule.RELEASE_HOST_FAULT);
-            leader.hostFault(Duration.ofSeconds(30)).turn().passes(Rule.RELEASE_HOST_FAULT);
+            leader.hostFault(Duration.ofSeconds(29)).runCycle().never(Rule.RELEASE_HOST_FAULT);
+            leader.hostFault(Duration.ofSeconds(30)).runCycle().passes(Rule.RELEASE_HOST_FAULT);
         }
     }
 
@@ -73,33 +73,33 @@ class HostRulesTest {
     }
 
     @Test
-    void the_candidate_of_that_switchover_needs_the_wal_that_another_standby_has() {
-        Turn turn = switchingOver().peer("c", standbyAt(1200)).hostFault(TOO_LONG).turn();
+    void after_a_host_fault_the_candidate_needs_the_wal_that_another_standby_has() {
+        CycleResult cycle = switchingOver().peer("c", standbyAt(1200)).hostFault(TOO_LONG).runCycle();
 
-        assertThat(turn.coordinated(Rule.RELEASE_HOST_FAULT))
+        assertThat(cycle.coordinated(Rule.RELEASE_HOST_FAULT))
                 .isEqualTo(new CoordinationStep.Release(Lsn.of(1200)));
     }
 
     @Test
-    void that_position_is_also_published_after_the_note_in_the_failsafe_list() {
-        Turn turn =
+    void the_best_standby_position_is_also_published_after_the_failsafe_list_is_updated() {
+        CycleResult cycle =
                 switchingOver()
                         .config("failsafe_mode", true)
                         .failsafe("a", "b", "c")
                         .peer("c", standbyAt(1200))
                         .hostFault(TOO_LONG)
-                        .turn()
+                        .runCycle()
                         .passes(Rule.NOTE_STOP_IN_FAILSAFE);
 
-        assertThat(turn.coordinated(Rule.RELEASE_HOST_FAULT))
+        assertThat(cycle.coordinated(Rule.RELEASE_HOST_FAULT))
                 .isEqualTo(new CoordinationStep.Release(Lsn.of(1200)));
     }
 
     @Test
     void in_maintenance_mode_the_switchover_is_still_to_be_completed_after_the_release() {
-        Turn turn = switchingOver().paused().hostFault(TOO_LONG).turn();
+        CycleResult cycle = switchingOver().paused().hostFault(TOO_LONG).runCycle();
 
-        assertThat(turn.passes(Rule.RELEASE_HOST_FAULT).memory().steppingDown())
+        assertThat(cycle.passes(Rule.RELEASE_HOST_FAULT).memory().steppingDown())
                 .extracting(SteppingDown::why)
                 .isEqualTo(SteppingDown.Why.SWITCHOVER);
     }
@@ -111,17 +111,17 @@ class HostRulesTest {
                 .paused()
                 .switchover("a", "b")
                 .peer("b", standbyAt(1000))
-                .turn()
+                .runCycle()
                 .ends(Rule.HAND_OVER)
                 .after()
                 .nobodyLeads()
                 .down(ControlData.State.IN_PRODUCTION)
                 .later(TOO_LONG)
-                .turn()
+                .runCycle()
                 .ends(Rule.RECOVER_IN_SINGLE_USER_MODE)
                 .after()
                 .down(Given.shutDown())
-                .turn()
+                .runCycle()
                 .ends(Rule.START_STANDBY);
     }
 
@@ -131,7 +131,7 @@ class HostRulesTest {
                 .config("primary_start_timeout", 0)
                 .steppingDown(SteppingDown.Why.SWITCHOVER, "b", BRIEFLY, false)
                 .hostFault(BRIEFLY)
-                .turn()
+                .runCycle()
                 .never(Rule.RELEASE_HOST_FAULT)
                 .holds(Rule.WAIT_FOR_HOST);
     }
@@ -141,7 +141,7 @@ class HostRulesTest {
         unreadLeader()
                 .steppingDown(SteppingDown.Why.FAILED_POSTGRES, null, BRIEFLY, false)
                 .hostFault(BRIEFLY)
-                .turn()
+                .runCycle()
                 .passes(Rule.RELEASE_HOST_FAULT);
     }
 
@@ -156,12 +156,12 @@ class HostRulesTest {
                         new TaskResult.Failed("no space", true))
                 .hostFault(BRIEFLY);
 
-        leader.turn().never(Rule.RELEASE_CANNOT_START).holds(Rule.START_FAILED);
+        leader.runCycle().never(Rule.RELEASE_CANNOT_START).holds(Rule.START_FAILED);
         assertThat(problems(leader))
                 .extracting(problem -> problem.code().id())
                 .containsExactly("host_fault");
 
-        leader.idle().hostFault(TOO_LONG).turn().passes(Rule.RELEASE_HOST_FAULT);
+        leader.idle().hostFault(TOO_LONG).runCycle().passes(Rule.RELEASE_HOST_FAULT);
     }
 
     @Test

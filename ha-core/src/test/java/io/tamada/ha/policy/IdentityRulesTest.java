@@ -28,55 +28,55 @@ class IdentityRulesTest {
                     PostgresTask.Stop.Mode.FAST, false, null, PostgresTask.Stop.Reason.SHUTDOWN);
 
     @Test
-    void a_server_of_another_cluster_is_stopped_and_the_agent_ends() {
-        foreign().primary().turn().begins(Rule.STOP_FOREIGN, STOP);
-        foreign().down(Given.shutDown()).turn().exits(Rule.FOREIGN_DATA, 1);
+    void a_server_of_another_cluster_is_stopped_and_the_agent_exits() {
+        foreign().primary().runCycle().begins(Rule.STOP_FOREIGN, STOP);
+        foreign().down(Given.shutDown()).runCycle().exits(Rule.FOREIGN_DATA, 1);
     }
 
     @Test
-    void a_server_of_another_cluster_that_can_not_be_stopped_keeps_nobody_up() {
+    void the_agent_exits_even_if_a_server_of_another_cluster_cannot_be_stopped() {
         foreign()
                 .primary()
                 .ended(STOP, new TaskResult.Failed("hangs", true))
-                .turn()
+                .runCycle()
                 .exits(Rule.FOREIGN_DATA, 1);
     }
 
     @Test
-    void a_leader_of_another_cluster_stops_and_gives_the_lease_back() {
-        foreign().iLead().primary().turn().ends(Rule.STOP_FOREIGN);
+    void a_leader_with_data_of_another_cluster_stops_and_releases_the_lease() {
+        foreign().iLead().primary().runCycle().ends(Rule.STOP_FOREIGN);
         foreign()
                 .iLead()
                 .down(Given.shutDown())
-                .turn()
+                .runCycle()
                 .goes(Rule.FOREIGN_LEADER, Rule.FOREIGN_DATA);
     }
 
     @Test
-    void in_pause_a_leader_of_another_cluster_only_gives_the_lease_back() {
+    void in_pause_a_leader_with_data_of_another_cluster_only_releases_the_lease() {
         foreign()
                 .paused()
                 .iLead()
                 .primary()
-                .turn()
+                .runCycle()
                 .goes(Rule.FOREIGN_LEADER, Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE);
     }
 
     @Test
-    void in_pause_a_follower_of_another_cluster_is_only_told_of() {
-        foreign().paused().turn().goes(Rule.FOLLOWS).because("does not match the cluster");
+    void in_pause_a_standby_with_data_of_another_cluster_is_only_reported() {
+        foreign().paused().runCycle().goes(Rule.FOLLOWS).because("does not match the cluster");
     }
 
     @Test
     void broken_data_waits_for_an_operator() {
-        given().down((ControlData) null).turn().goes(Rule.DATA_BROKEN);
+        given().down((ControlData) null).runCycle().goes(Rule.DATA_BROKEN);
     }
 
     @Test
-    void a_leader_with_broken_data_gives_the_lease_back() {
+    void a_leader_with_a_damaged_control_file_releases_the_lease() {
         given().iLead()
                 .down((ControlData) null)
-                .turn()
+                .runCycle()
                 .goes(Rule.RELEASE_BROKEN_DATA, Rule.DATA_BROKEN);
     }
 
@@ -84,26 +84,26 @@ class IdentityRulesTest {
     void broken_data_can_be_replaced_on_request() {
         given().down((ControlData) null)
                 .request(new OperatorRequest.Reinitialize(false, false))
-                .turn()
+                .runCycle()
                 .ends(Rule.REINITIALIZE);
     }
 
     @Test
-    void a_primary_tells_an_empty_store_which_cluster_it_is() {
-        Turn turn =
-                given().initialization(new Initialization.Absent()).leader(null).primary().turn();
-        assertThat(turn.coordinated(Rule.CLAIM_CLUSTER))
+    void a_primary_writes_its_system_identifier_to_an_empty_dcs() {
+        CycleResult cycle =
+                given().initialization(new Initialization.Absent()).leader(null).primary().runCycle();
+        assertThat(cycle.coordinated(Rule.CLAIM_CLUSTER))
                 .isEqualTo(
                         new CoordinationStep.Write(
                                 new DcsEntry.Initialize(SYSTEM), Precondition.absent()));
-        turn.passes(Rule.RETAKE_LEASE);
+        cycle.passes(Rule.RETAKE_LEASE);
     }
 
     @Test
-    void a_leader_repairs_a_key_that_can_not_be_read() {
-        Turn turn =
-                given().initialization(new Initialization.Unreadable("?")).iLead().primary().turn();
-        assertThat(turn.coordinated(Rule.CLAIM_CLUSTER))
+    void a_leader_rewrites_an_unreadable_initialize_key() {
+        CycleResult cycle =
+                given().initialization(new Initialization.Unreadable("?")).iLead().primary().runCycle();
+        assertThat(cycle.coordinated(Rule.CLAIM_CLUSTER))
                 .isEqualTo(
                         new CoordinationStep.Write(
                                 new DcsEntry.Initialize(SYSTEM), Precondition.whatever()));
@@ -114,22 +114,22 @@ class IdentityRulesTest {
         given().initialization(new Initialization.Absent())
                 .leader(null)
                 .down(Given.shutDown())
-                .turn()
+                .runCycle()
                 .passes(Rule.CLAIM_CLUSTER);
     }
 
     @Test
-    void a_standby_whose_agent_comes_before_the_primarys_ends_and_leaves_it_running() {
+    void an_agent_that_starts_on_a_standby_before_the_primarys_exits_and_leaves_it_running() {
         given().initialization(new Initialization.Absent())
                 .leader(null)
                 .postgres(standby(1, 1000, Upstream.none(), null))
                 .remember(m -> m.lastHealthy = null)
-                .turn()
+                .runCycle()
                 .exits(Rule.PRIMARY_FIRST, 1);
     }
 
     @Test
-    void a_standby_that_was_started_while_the_store_was_silent_claims_the_cluster() {
+    void a_standby_started_during_a_dcs_outage_claims_the_cluster() {
         given().initialization(new Initialization.Absent())
                 .leader(null)
                 .postgres(standby(1, 1000, Upstream.none(), null))
@@ -137,7 +137,7 @@ class IdentityRulesTest {
                     m.lastHealthy = null;
                     m.startedWithoutStore = true;
                 })
-                .turn()
+                .runCycle()
                 .passes(Rule.CLAIM_CLUSTER);
     }
 
@@ -145,12 +145,12 @@ class IdentityRulesTest {
     void a_standby_that_has_seen_a_leader_claims_the_cluster() {
         given().nobodyLeads()
                 .initialization(new Initialization.Absent())
-                .turn()
+                .runCycle()
                 .passes(Rule.CLAIM_CLUSTER);
     }
 
     @Test
     void a_follower_leaves_the_claim_to_the_leader() {
-        given().initialization(new Initialization.Absent()).turn().goes(Rule.FOLLOWS);
+        given().initialization(new Initialization.Absent()).runCycle().goes(Rule.FOLLOWS);
     }
 }

@@ -7,7 +7,7 @@ import io.tamada.ha.model.DataFacts;
 import io.tamada.ha.model.Initialization;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.Tags;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.port.PostgresTask;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -31,11 +31,11 @@ class InterruptedWorkRulesTest {
     @Test
     void half_rewound_data_is_not_started_and_raises_an_alarm() {
         Given member = halfRewound();
-        Turn turn = member.turn().holds(Rule.HALF_REWOUND);
-        assertThat(Problems.of(member.observation(), turn.memory()))
+        CycleResult cycle = member.runCycle().holds(Rule.HALF_REWOUND);
+        assertThat(LocalProblems.of(member.observation(), cycle.memory()))
                 .asString()
                 .contains("pg_rewind was interrupted", "reinit");
-        halfRewound().storeSilent().turn().holds(Rule.STORE_SILENT);
+        halfRewound().storeSilent().runCycle().holds(Rule.STORE_SILENT);
     }
 
     @Test
@@ -54,29 +54,29 @@ class InterruptedWorkRulesTest {
                         false);
         halfRewound()
                 .settings(_ -> removing)
-                .turn()
+                .runCycle()
                 .begins(Rule.CLONE_AFTER_REWIND_FAILED, PostgresTask.Reinitialize.class);
-        halfRewound().settings(_ -> removing).leader(null).turn().holds(Rule.HALF_REWOUND);
+        halfRewound().settings(_ -> removing).leader(null).runCycle().holds(Rule.HALF_REWOUND);
     }
 
     @Test
     void an_interrupted_bootstrap_is_resumed_instead_of_started_as_a_standby() {
         interruptedBootstrap()
                 .standbyDown()
-                .turn()
+                .runCycle()
                 .begins(Rule.BOOTSTRAP, PostgresTask.Initialize.class);
-        interruptedBootstrap().standbyDown().storeSilent().turn().holds(Rule.STORE_SILENT);
+        interruptedBootstrap().standbyDown().storeSilent().runCycle().holds(Rule.STORE_SILENT);
     }
 
     @Test
     void the_server_of_an_interrupted_bootstrap_is_stopped_first() {
         interruptedBootstrap()
-                .turn()
+                .runCycle()
                 .begins(Rule.STOP_INTERRUPTED_BOOTSTRAP, PostgresTask.Stop.class);
     }
 
     @Test
     void data_of_a_cluster_that_exists_is_no_longer_bootstrapped() {
-        after(DataFacts.Interrupted.BOOTSTRAP).standbyDown().turn().ends(Rule.START_STANDBY);
+        after(DataFacts.Interrupted.BOOTSTRAP).standbyDown().runCycle().ends(Rule.START_STANDBY);
     }
 }

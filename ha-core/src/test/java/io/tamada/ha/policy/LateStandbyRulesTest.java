@@ -39,21 +39,21 @@ class LateStandbyRulesTest {
         return sender(name, "quorum", position);
     }
 
-    private static void changesNothing(Turn turn) {
-        turn.never(Rule.SYNC_KEY).never(Rule.SYNC_NAMES).holds(Rule.LEADS);
+    private static void changesNothing(CycleResult cycle) {
+        cycle.never(Rule.SYNC_KEY).never(Rule.SYNC_NAMES).holds(Rule.LEADS);
     }
 
-    private static void goesOnAlone(Turn turn) {
-        assertThat(turn.wrote(Rule.SYNC_KEY))
+    private static void goesOnAlone(CycleResult cycle) {
+        assertThat(cycle.wrote(Rule.SYNC_KEY))
                 .isEqualTo(new DcsEntry.Sync(SyncState.of(Given.A, Set.of(), 0)));
     }
 
     @Test
     void standbys_have_fifteen_seconds_to_reconnect_to_a_new_primary() {
         Given a = quorum().primary(1, 1000, BOTH);
-        changesNothing(a.turn());
-        changesNothing(a.later(SECOND.multipliedBy(14)).turn());
-        goesOnAlone(a.later(SECOND).turn());
+        changesNothing(a.runCycle());
+        changesNothing(a.later(SECOND.multipliedBy(14)).runCycle());
+        goesOnAlone(a.later(SECOND).runCycle());
     }
 
     @Test
@@ -62,16 +62,16 @@ class LateStandbyRulesTest {
             goesOnAlone(
                     pair().member("b", m -> m.tags(new Tags(Map.of(tag, true))))
                             .primary(1, 1000, "ANY 1 (b)")
-                            .turn());
+                            .runCycle());
         }
-        goesOnAlone(pair().without("b").primary(1, 1000, "ANY 1 (b)").turn());
+        goesOnAlone(pair().without("b").primary(1, 1000, "ANY 1 (b)").runCycle());
     }
 
     @Test
     void a_standby_whose_stream_ends_is_lost_at_once() {
         Given a = pair();
-        changesNothing(a.primary(1, 1000, "ANY 1 (b)", streams("b", 1000)).turn());
-        goesOnAlone(a.primary(1, 1000, "ANY 1 (b)").turn());
+        changesNothing(a.primary(1, 1000, "ANY 1 (b)", streams("b", 1000)).runCycle());
+        goesOnAlone(a.primary(1, 1000, "ANY 1 (b)").runCycle());
     }
 
     @Test
@@ -82,15 +82,15 @@ class LateStandbyRulesTest {
                         AlarmCode.DATA_DIVERGED,
                         AlarmCode.DATA_ON_LATER_TIMELINE)) {
             Given a = pair();
-            changesNothing(a.primary(1, 1000, "ANY 1 (b)", streams("b", 1000)).turn());
-            goesOnAlone(reporting(a, code).primary(1, 1000, "ANY 1 (b)").turn());
-            goesOnAlone(reporting(pair(), code).primary(1, 1000, "ANY 1 (b)").turn());
+            changesNothing(a.primary(1, 1000, "ANY 1 (b)", streams("b", 1000)).runCycle());
+            goesOnAlone(reporting(a, code).primary(1, 1000, "ANY 1 (b)").runCycle());
+            goesOnAlone(reporting(pair(), code).primary(1, 1000, "ANY 1 (b)").runCycle());
         }
     }
 
     @Test
     void an_alarm_that_does_not_prevent_streaming_does_not_end_the_wait() {
-        changesNothing(reporting(pair(), AlarmCode.NO_LEADER).primary(1, 1000, "ANY 1 (b)").turn());
+        changesNothing(reporting(pair(), AlarmCode.NO_LEADER).primary(1, 1000, "ANY 1 (b)").runCycle());
     }
 
     /// The server of `b` runs without a stream, and its agent has this alarm.
@@ -106,28 +106,28 @@ class LateStandbyRulesTest {
 
     @Test
     void in_priority_mode_the_first_commit_waits_for_the_former_leader() {
-        Turn turn =
+        CycleResult cycle =
                 given().config("synchronous_mode", true)
                         .sync("b", "a", 0)
                         .iLead()
                         .postgres(Given.streaming(1, 1000, Given.upstreamOf("b")))
-                        .turn();
-        assertThat(turn.wrote(Rule.SYNC_KEY_BEFORE_PROMOTION))
+                        .runCycle();
+        assertThat(cycle.wrote(Rule.SYNC_KEY_BEFORE_PROMOTION))
                 .isEqualTo(new DcsEntry.Sync(SyncState.of(Given.A, Set.of(Given.B), 0)));
-        assertThat(turn.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
+        assertThat(cycle.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("b"));
     }
 
     @Test
     void a_quorum_gains_a_standby_before_it_loses_the_last_one() {
-        Turn turn =
+        CycleResult cycle =
                 quorum().sync("a", "b", 0)
                         .without("b")
                         .primary(1, 1000, "ANY 1 (b)", sender("c", "async", 1000))
-                        .turn();
-        assertThat(turn.wrote(Rule.SYNC_KEY))
+                        .runCycle();
+        assertThat(cycle.wrote(Rule.SYNC_KEY))
                 .isEqualTo(new DcsEntry.Sync(SyncState.of(Given.A, Set.of(Given.B, Given.C), 1)));
-        assertThat(turn.ordered(Rule.SYNC_NAMES))
+        assertThat(cycle.ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys(BOTH));
     }
 
@@ -140,7 +140,7 @@ class LateStandbyRulesTest {
                                         m.tags(new Tags(Map.of("nofailover", true)))
                                                 .replicationState("streaming"))
                         .primary(1, 1000, "ANY 1 (b)", sender("c", "async", 1000))
-                        .turn());
+                        .runCycle());
     }
 
     @Test
@@ -149,12 +149,12 @@ class LateStandbyRulesTest {
                 quorum().config("failsafe_mode", "quorum")
                         .majorityOf("a", "b", "c")
                         .remember(m -> m.firstTurnNanos = Duration.ofHours(1).toNanos());
-        Turn turn =
+        CycleResult cycle =
                 a.without("b")
                         .without("c")
                         .primary(1, 1000, BOTH, streams("b", 1000), streams("c", 1000))
-                        .turn();
-        changesNothing(turn);
+                        .runCycle();
+        changesNothing(cycle);
         assertThat(a.view.failsafe().value().members()).containsOnlyKeys(Given.A, Given.B, Given.C);
         assertThat(a.view.failsafe().value().needsVotes()).isTrue();
     }
@@ -166,25 +166,25 @@ class LateStandbyRulesTest {
             changesNothing(
                     a.later(SECOND)
                             .primary(1, position + 1, "ANY 1 (b)", streams("b", position))
-                            .turn());
+                            .runCycle());
         }
-        changesNothing(a.later(SECOND).turn());
-        goesOnAlone(a.later(SECOND).turn());
+        changesNothing(a.later(SECOND).runCycle());
+        goesOnAlone(a.later(SECOND).runCycle());
     }
 
     @Test
     void a_standby_without_a_key_leaves_if_another_is_enough() {
-        Turn turn =
+        CycleResult cycle =
                 quorum().without("b")
                         .primary(1, 1000, BOTH, streams("b", 1000), streams("c", 1000))
-                        .turn();
-        assertThat(turn.ordered(Rule.SYNC_NAMES))
+                        .runCycle();
+        assertThat(cycle.ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("ANY 1 (c)"));
     }
 
     @Test
     void a_standby_keeps_streaming_from_a_leader_without_a_member_key() {
-        given().without("b").turn().never(Rule.FOLLOW);
+        given().without("b").runCycle().never(Rule.FOLLOW);
     }
 
     @Test
@@ -199,14 +199,14 @@ class LateStandbyRulesTest {
                         .without("b")
                         .without("c");
         WalSender spare = sender("c", "async", 1000);
-        changesNothing(a.primary(1, 1000, "b", sender("b", "sync", 1000), spare).turn());
-        changesNothing(a.later(SECOND.multipliedBy(16)).primary(1, 1000, "b", spare).turn());
+        changesNothing(a.primary(1, 1000, "b", sender("b", "sync", 1000), spare).runCycle());
+        changesNothing(a.later(SECOND.multipliedBy(16)).primary(1, 1000, "b", spare).runCycle());
     }
 
     @Test
-    void a_primary_that_is_alone_looks_every_second_for_a_standby_that_catches_up() {
+    void a_lone_primary_checks_every_second_for_a_standby_that_catches_up() {
         Given a = pair().sync("a", "", 0).primary(1, 1000, "");
-        a.turn();
-        a.later(SECOND.multipliedBy(20)).turn().holdsFor(SECOND);
+        a.runCycle();
+        a.later(SECOND.multipliedBy(20)).runCycle().holdsFor(SECOND);
     }
 }

@@ -1,6 +1,6 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.server;
 import static io.tamada.ha.policy.Given.standby;
@@ -56,45 +56,45 @@ class LeaderRulesTest {
     // ---- a primary
 
     @Test
-    void a_primary_with_the_lease_arms_the_watchdog_and_tells_positions() {
-        Turn turn = leader().turn();
-        turn.goes(Rule.GUARD, Rule.PUBLISH_STATUS, Rule.LEADS).holdsFor(Duration.ofSeconds(10));
+    void a_primary_with_the_lease_arms_the_watchdog_and_publishes_positions() {
+        CycleResult cycle = leader().runCycle();
+        cycle.goes(Rule.GUARD, Rule.PUBLISH_STATUS, Rule.LEADS).holdsFor(Duration.ofSeconds(10));
     }
 
     @Test
     void a_primary_without_the_required_watchdog_is_stopped() {
-        Turn turn = leader().watchdogFails().turn();
-        turn.begins(Rule.DEMOTE_WITHOUT_WATCHDOG, AT_ONCE);
-        assertThat(turn.memory().steppingDown()).isNotNull();
+        CycleResult cycle = leader().watchdogFails().runCycle();
+        cycle.begins(Rule.DEMOTE_WITHOUT_WATCHDOG, AT_ONCE);
+        assertThat(cycle.memory().steppingDown()).isNotNull();
     }
 
     @Test
     void in_pause_the_watchdog_is_off() {
-        leader().paused().watchdogFails().turn().goes(Rule.GUARD_OFF_IN_PAUSE, Rule.LEADS);
+        leader().paused().watchdogFails().runCycle().goes(Rule.GUARD_OFF_IN_PAUSE, Rule.LEADS);
     }
 
     @Test
-    void a_hold_ends_before_the_lease_does() {
+    void a_wait_ends_before_the_lease_expires() {
         given().iLeadFor(Duration.ofSeconds(8))
                 .primary()
-                .turn()
+                .runCycle()
                 .holds(Rule.LEADS)
                 .holdsFor(Duration.ofSeconds(3));
-        given().iLeadFor(Duration.ofSeconds(2)).primary().turn().holdsFor(Duration.ofMillis(50));
+        given().iLeadFor(Duration.ofSeconds(2)).primary().runCycle().holdsFor(Duration.ofMillis(50));
     }
 
     @Test
     void a_missing_configuration_is_written_again() {
-        Turn turn = leader().configMissing().turn();
-        assertThat(turn.wrote(Rule.RESTORE_CONFIG)).isInstanceOf(DcsEntry.Config.class);
-        turn.ends(Rule.LEADS);
+        CycleResult cycle = leader().configMissing().runCycle();
+        assertThat(cycle.wrote(Rule.RESTORE_CONFIG)).isInstanceOf(DcsEntry.Config.class);
+        cycle.ends(Rule.LEADS);
     }
 
     @Test
     void a_configuration_that_is_too_large_to_read_is_not_overwritten() {
         leader().configMissing()
                 .store(view -> view.unreadConfig(ConfigDocument.EMPTY))
-                .turn()
+                .runCycle()
                 .ends(Rule.LEADS)
                 .never(Rule.RESTORE_CONFIG);
     }
@@ -106,7 +106,7 @@ class LeaderRulesTest {
                         server(2, List.of(), Map.of()), Lsn.of(1000), "", "on", null, false);
         given().iLead()
                 .postgres(p)
-                .turn()
+                .runCycle()
                 .goes(Rule.CHECKPOINT_AFTER_PROMOTE, Rule.LEADS)
                 .holdsFor(Duration.ofSeconds(1));
     }
@@ -126,25 +126,25 @@ class LeaderRulesTest {
 
     @Test
     void the_first_timeline_has_no_history() {
-        leader().turn().never(Rule.PUBLISH_HISTORY);
+        leader().runCycle().never(Rule.PUBLISH_HISTORY);
     }
 
     @Test
     void a_history_left_by_another_cluster_is_emptied() {
-        assertThat(leader().history(500).turn().wrote(Rule.PUBLISH_HISTORY))
+        assertThat(leader().history(500).runCycle().wrote(Rule.PUBLISH_HISTORY))
                 .isEqualTo(new DcsEntry.History(TimelineHistory.EMPTY));
     }
 
     @Test
-    void a_new_timeline_is_told_with_the_name_of_who_was_promoted() {
+    void a_new_timeline_is_published_with_the_name_of_the_promoted_member() {
         TimelineHistory local =
                 new TimelineHistory(List.of(ended(1, 500, null), ended(2, 900, null)));
-        Turn turn =
+        CycleResult cycle =
                 given().iLead()
                         .postgres(primaryWith(3, local, Map.of()))
                         .store(v -> v.history(new TimelineHistory(List.of(ended(1, 500, "b")))))
-                        .turn();
-        assertThat(turn.wrote(Rule.PUBLISH_HISTORY))
+                        .runCycle();
+        assertThat(cycle.wrote(Rule.PUBLISH_HISTORY))
                 .isEqualTo(
                         new DcsEntry.History(
                                 new TimelineHistory(
@@ -157,34 +157,34 @@ class LeaderRulesTest {
         given().iLead()
                 .postgres(primaryWith(2, local, Map.of()))
                 .store(v -> v.history(new TimelineHistory(List.of(ended(1, 500, "b")))))
-                .turn()
+                .runCycle()
                 .never(Rule.PUBLISH_HISTORY);
     }
 
     @Test
-    void only_so_many_timelines_are_kept() {
+    void the_history_is_limited_to_max_timelines_history() {
         TimelineHistory local =
                 new TimelineHistory(List.of(ended(1, 500, null), ended(2, 900, null)));
-        Turn turn =
+        CycleResult cycle =
                 given().config("max_timelines_history", 1)
                         .iLead()
                         .postgres(primaryWith(3, local, Map.of()))
-                        .turn();
-        assertThat(turn.wrote(Rule.PUBLISH_HISTORY))
+                        .runCycle();
+        assertThat(cycle.wrote(Rule.PUBLISH_HISTORY))
                 .isEqualTo(new DcsEntry.History(new TimelineHistory(List.of(ended(2, 900, "a")))));
     }
 
     @Test
-    void the_status_carries_slots_my_own_among_them_and_members_to_keep_slots_for() {
-        Turn turn =
+    void the_status_lists_all_slots_including_the_leaders_and_the_retained_members() {
+        CycleResult cycle =
                 given().iLead()
                         .postgres(
                                 primaryWith(
                                         1,
                                         null,
                                         Map.of("b", SlotFacts.physical(true, Lsn.of(800)))))
-                        .turn();
-        var status = ((DcsEntry.Status) turn.wrote(Rule.PUBLISH_STATUS)).status();
+                        .runCycle();
+        var status = ((DcsEntry.Status) cycle.wrote(Rule.PUBLISH_STATUS)).status();
         assertThat(status.optime()).isEqualTo(Lsn.of(1000));
         assertThat(status.slotPositions())
                 .containsExactlyInAnyOrderEntriesOf(Map.of("a", Lsn.of(1000), "b", Lsn.of(800)));
@@ -192,7 +192,7 @@ class LeaderRulesTest {
     }
 
     @Test
-    void slots_of_members_that_left_are_kept_for_their_time() {
+    void slots_of_absent_members_are_kept_for_member_slots_ttl() {
         Given soon =
                 leader().without("c")
                         .remember(m -> m.slotsSeen = Map.of("c", given().now))
@@ -213,19 +213,19 @@ class LeaderRulesTest {
                 leader().without("c").request(new OperatorRequest.RemoveMember(MemberName.of("c")));
         g.store(v -> v.status(new ClusterStatus(Lsn.of(1000), Map.of(), Set.of("a", "b", "c"))));
         g.iLead();
-        Turn accepted = g.turn();
+        CycleResult accepted = g.runCycle();
         accepted.answers(Rule.ACCEPT_REQUEST);
         assertThat(retained(accepted.after().answered())).containsExactly("a", "b");
         given().request(new OperatorRequest.RemoveMember(MemberName.of("c")))
-                .turn()
+                .runCycle()
                 .answers(Rule.REFUSE_REQUEST);
     }
 
     @Test
-    void who_leads_again_counts_all_as_seen_that_are_retained() {
+    void a_new_leader_restarts_the_retention_of_all_retained_slots() {
         Given following =
                 given().without("c").remember(m -> m.slotsSeen = Map.of("c", given().now));
-        Given again = following.turn().after().later(Duration.ofHours(1)).primary();
+        Given again = following.runCycle().after().later(Duration.ofHours(1)).primary();
         again.store(
                 v -> v.status(new ClusterStatus(Lsn.of(1000), Map.of(), Set.of("a", "b", "c"))));
         assertThat(retained(again)).contains("c");
@@ -239,15 +239,15 @@ class LeaderRulesTest {
 
     private static Set<String> retained(Given given) {
         given.iLead();
-        return ((DcsEntry.Status) given.turn().wrote(Rule.PUBLISH_STATUS)).status().retainSlots();
+        return ((DcsEntry.Status) given.runCycle().wrote(Rule.PUBLISH_STATUS)).status().retainSlots();
     }
 
     @Test
     void the_failsafe_list_is_kept_while_the_mode_is_on() {
-        Turn turn = leader().config("failsafe_mode", true).turn();
-        assertThat(turn.wrote(Rule.PUBLISH_FAILSAFE))
+        CycleResult cycle = leader().config("failsafe_mode", true).runCycle();
+        assertThat(cycle.wrote(Rule.PUBLISH_FAILSAFE))
                 .isEqualTo(new DcsEntry.Failsafe(FailsafeList.ofAll(Given.urls("a", "b", "c"))));
-        leader().turn().never(Rule.PUBLISH_FAILSAFE);
+        leader().runCycle().never(Rule.PUBLISH_FAILSAFE);
     }
 
     private static Given withAgents(String... names) {
@@ -259,8 +259,8 @@ class LeaderRulesTest {
     }
 
     @Test
-    void a_majority_decides_where_three_members_know_of_it() {
-        assertThat(withAgents("b", "c").turn().wrote(Rule.PUBLISH_FAILSAFE))
+    void majority_consent_is_used_if_three_members_support_voting() {
+        assertThat(withAgents("b", "c").runCycle().wrote(Rule.PUBLISH_FAILSAFE))
                 .isEqualTo(
                         new DcsEntry.Failsafe(
                                 new FailsafeList(Given.urls("a", "b", "c"), Given.TTL)));
@@ -268,27 +268,27 @@ class LeaderRulesTest {
 
     @Test
     void with_a_patroni_or_two_members_all_have_to_consent() {
-        Turn mixed = withAgents("b").turn();
+        CycleResult mixed = withAgents("b").runCycle();
         assertThat(mixed.wrote(Rule.PUBLISH_FAILSAFE))
                 .isEqualTo(new DcsEntry.Failsafe(FailsafeList.ofAll(Given.urls("a", "b", "c"))));
         assertThat(mixed.steps().toString()).contains("requires at least three members");
-        assertThat(withAgents("b").without("c").turn().wrote(Rule.PUBLISH_FAILSAFE))
+        assertThat(withAgents("b").without("c").runCycle().wrote(Rule.PUBLISH_FAILSAFE))
                 .isEqualTo(new DcsEntry.Failsafe(FailsafeList.ofAll(Given.urls("a", "b"))));
     }
 
     @Test
-    void a_list_is_written_anew_by_each_leader_and_when_the_last_word_on_it_is_missing() {
+    void the_failsafe_list_is_rewritten_by_each_leader_and_after_an_unknown_result() {
         Given sound = leader().config("failsafe_mode", true).failsafe("a", "b", "c");
-        sound.turn().never(Rule.PUBLISH_FAILSAFE);
-        sound.remember(m -> m.listIsOurs = false).turn().passes(Rule.PUBLISH_FAILSAFE);
+        sound.runCycle().never(Rule.PUBLISH_FAILSAFE);
+        sound.remember(m -> m.listIsOurs = false).runCycle().passes(Rule.PUBLISH_FAILSAFE);
         sound.remember(m -> m.listInDoubt = FailsafeList.EMPTY)
-                .turn()
+                .runCycle()
                 .passes(Rule.PUBLISH_FAILSAFE);
     }
 
     @Test
-    void when_the_mode_is_switched_off_nobody_is_left_to_ask_for_votes() {
-        assertThat(leader().majorityOf("a", "b", "c").turn().wrote(Rule.PUBLISH_FAILSAFE))
+    void switching_failsafe_mode_off_removes_the_requirement_for_votes() {
+        assertThat(leader().majorityOf("a", "b", "c").runCycle().wrote(Rule.PUBLISH_FAILSAFE))
                 .isEqualTo(new DcsEntry.Failsafe(FailsafeList.ofAll(Given.urls("a", "b", "c"))));
     }
 
@@ -296,29 +296,29 @@ class LeaderRulesTest {
 
     @Test
     void a_standby_with_the_lease_is_promoted() {
-        Turn turn = newLeader().turn();
-        turn.goes(
+        CycleResult cycle = newLeader().runCycle();
+        cycle.goes(
                 Rule.GUARD, Rule.RESERVE_TIMELINE, Rule.SYNC_NAMES_BEFORE_PROMOTION, Rule.PROMOTE);
-        assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Unsuspected());
+        assertThat(cycle.memory().rewind()).isEqualTo(new RewindState.Unsuspected());
     }
 
     @Test
     void a_lease_that_is_about_to_end_is_renewed_before_anybody_is_promoted() {
         newLeader()
                 .iLeadFor(Duration.ofSeconds(9))
-                .turn()
+                .runCycle()
                 .goes(Rule.LEASE_TOO_SHORT_TO_PROMOTE)
                 .after()
                 .iLeadFor(Duration.ofSeconds(30))
-                .turn()
+                .runCycle()
                 .passes(Rule.PROMOTE);
     }
 
     @Test
-    void a_standby_without_the_required_watchdog_gives_the_lease_back() {
+    void a_standby_without_the_required_watchdog_releases_the_lease() {
         newLeader()
                 .watchdogFails()
-                .turn()
+                .runCycle()
                 .passes(Rule.NO_PROMOTION_WITHOUT_WATCHDOG)
                 .never(Rule.PROMOTE);
     }
@@ -330,100 +330,100 @@ class LeaderRulesTest {
     }
 
     @Test
-    void a_promotion_that_may_work_yet_is_tried_again() {
-        promotionEnded(new TaskResult.Failed("no answer", true)).turn().goes(Rule.PROMOTE_FAILED);
+    void a_promotion_that_failed_temporarily_is_retried() {
+        promotionEnded(new TaskResult.Failed("no answer", true)).runCycle().goes(Rule.PROMOTE_FAILED);
     }
 
     @Test
     void a_promotion_that_keeps_failing_leaves_the_lease_to_another() {
-        Turn turn =
+        CycleResult cycle =
                 promotionEnded(new TaskResult.Failed("no answer", true))
                         .remember(m -> m.failedPromotions = 2)
-                        .turn();
-        turn.goes(Rule.CANNOT_PROMOTE);
-        assertThat(turn.memory().election().noRaceUntilNanos())
+                        .runCycle();
+        cycle.goes(Rule.CANNOT_PROMOTE);
+        assertThat(cycle.memory().election().noRaceUntilNanos())
                 .isEqualTo(given().now + Given.TTL.toNanos());
-        Turn stopped = turn.after().down(ControlData.State.IN_ARCHIVE_RECOVERY).turn();
+        CycleResult stopped = cycle.after().down(ControlData.State.IN_ARCHIVE_RECOVERY).runCycle();
         stopped.goes(Rule.RELEASE_STEPPING_DOWN, Rule.WAIT_FOR_SUCCESSOR);
-        assertThat(turn.memory().leader().failedPromotions()).isEqualTo(3);
+        assertThat(cycle.memory().leader().failedPromotions()).isEqualTo(3);
         assertThat(stopped.memory().leader().failedPromotions()).isZero();
     }
 
     @Test
-    void a_promotion_that_succeeded_forgets_the_attempts_before() {
-        Turn turn = given().iLead().primary().remember(m -> m.failedPromotions = 2).turn();
-        assertThat(turn.memory().leader().failedPromotions()).isZero();
+    void a_successful_promotion_resets_the_count_of_failures() {
+        CycleResult cycle = given().iLead().primary().remember(m -> m.failedPromotions = 2).runCycle();
+        assertThat(cycle.memory().leader().failedPromotions()).isZero();
     }
 
     @Test
-    void a_refused_promotion_gives_the_lease_back_and_keeps_out_of_races_for_one_ttl() {
-        Turn turn = promotionEnded(new TaskResult.Failed("pre_promote", false)).turn();
-        turn.goes(Rule.PRE_PROMOTE_FAILED, Rule.RACE_AFTER_FAILED_PROMOTE);
-        assertThat(turn.memory().election().noRaceUntilNanos())
+    void a_refused_promotion_releases_the_lease_and_skips_races_for_one_ttl() {
+        CycleResult cycle = promotionEnded(new TaskResult.Failed("pre_promote", false)).runCycle();
+        cycle.goes(Rule.PRE_PROMOTE_FAILED, Rule.RACE_AFTER_FAILED_PROMOTE);
+        assertThat(cycle.memory().election().noRaceUntilNanos())
                 .isEqualTo(given().now + Given.TTL.toNanos());
     }
 
     @Test
-    void a_lease_that_comes_while_promotion_is_out_of_the_question_is_given_back() {
+    void a_lease_acquired_during_the_backoff_after_a_failed_promotion_is_released() {
         newLeader()
                 .remember(m -> m.noRaceUntilNanos = given().now + 1)
-                .turn()
+                .runCycle()
                 .passes(Rule.PRE_PROMOTE_FAILED);
     }
 
     @Test
-    void in_pause_a_standby_with_the_lease_gives_it_back() {
-        newLeader().paused().turn().goes(Rule.RELEASE_NOT_PRIMARY_IN_PAUSE, Rule.NO_RACE_IN_PAUSE);
+    void in_pause_a_standby_with_the_lease_releases_it() {
+        newLeader().paused().runCycle().goes(Rule.RELEASE_NOT_PRIMARY_IN_PAUSE, Rule.NO_RACE_IN_PAUSE);
     }
 
     @Test
     void in_pause_a_standby_that_was_asked_to_lead_is_promoted() {
-        newLeader().paused().failoverTo("a").watchdogFails().turn().ends(Rule.PROMOTE);
+        newLeader().paused().failoverTo("a").watchdogFails().runCycle().ends(Rule.PROMOTE);
     }
 
     // ---- not there yet
 
     @Test
-    void a_leader_that_starts_is_given_its_time() {
+    void a_starting_leader_is_waited_for_until_the_start_timeout() {
         given().iLead()
                 .starting(false, Duration.ofSeconds(299))
-                .turn()
+                .runCycle()
                 .goes(Rule.STILL_STARTING)
                 .because("1 seconds");
     }
 
     @Test
-    void a_leader_that_starts_too_slowly_is_stopped_where_somebody_can_take_over() {
+    void a_leader_that_starts_too_slowly_is_stopped_if_another_member_can_take_over() {
         given().iLead()
                 .starting(false, Duration.ofMinutes(5))
                 .peer("b", standbyAt(1000))
-                .turn()
+                .runCycle()
                 .begins(Rule.START_TOO_SLOW, AT_ONCE);
     }
 
     @Test
-    void a_leader_that_starts_too_slowly_goes_on_where_nobody_can_take_over() {
+    void a_leader_that_starts_too_slowly_continues_if_no_member_can_take_over() {
         given().iLead()
                 .starting(false, Duration.ofMinutes(5))
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_SUCCESSORS, Rule.NO_SUCCESSOR);
     }
 
     @Test
-    void a_requested_restart_has_its_own_limit() {
+    void a_requested_restart_has_its_own_timeout() {
         given().iLead()
                 .starting(false, Duration.ofSeconds(20))
                 .remember(m -> m.startTimeout = Duration.ofSeconds(10))
                 .peer("b", standbyAt(1000))
-                .turn()
+                .runCycle()
                 .ends(Rule.START_TOO_SLOW);
     }
 
     @Test
-    void a_leader_that_starts_hands_over_only_where_a_loss_is_accepted() {
+    void a_starting_leader_hands_over_only_on_a_manual_failover() {
         Given starting = given().iLead().starting(false, Duration.ZERO).peer("b", standbyAt(1000));
-        starting.switchover("a", "b").turn().passes(Rule.CLEAR_REQUEST).ends(Rule.STILL_STARTING);
-        starting.failoverTo("b").turn().ends(Rule.HAND_OVER);
+        starting.switchover("a", "b").runCycle().passes(Rule.CLEAR_REQUEST).ends(Rule.STILL_STARTING);
+        starting.failoverTo("b").runCycle().ends(Rule.HAND_OVER);
     }
 
     @Test
@@ -432,33 +432,33 @@ class LeaderRulesTest {
                 .paused()
                 .starting(false, Duration.ofHours(9))
                 .peer("b", standbyAt(1000))
-                .turn()
+                .runCycle()
                 .goes(Rule.STILL_STARTING);
     }
 
     @Test
-    void a_leader_that_does_not_answer_is_given_time_and_then_stopped() {
-        given().iLead().unresponsive(true, Duration.ofSeconds(299)).turn().goes(Rule.UNRESPONSIVE);
+    void an_unresponsive_leader_is_stopped_after_a_timeout() {
+        given().iLead().unresponsive(true, Duration.ofSeconds(299)).runCycle().goes(Rule.UNRESPONSIVE);
         given().iLead()
                 .unresponsive(true, Duration.ofMinutes(5))
                 .peer("b", standbyAt(1000))
-                .turn()
+                .runCycle()
                 .begins(Rule.HUNG, AT_ONCE);
     }
 
     @Test
-    void one_slow_answer_is_no_crash_even_where_crashes_fail_over_at_once() {
+    void one_slow_response_causes_no_failover_even_with_a_start_timeout_of_0() {
         given().iLead()
                 .config("primary_start_timeout", 0)
                 .unresponsive(true, Duration.ofSeconds(29))
                 .peer("b", standbyAt(1000))
-                .turn()
+                .runCycle()
                 .goes(Rule.UNRESPONSIVE);
     }
 
     @Test
     void a_leader_that_stops_is_waited_for() {
-        given().iLead().stoppingPrimary(null).turn().goes(Rule.LEADER_STOPS);
+        given().iLead().stoppingPrimary(null).runCycle().goes(Rule.LEADER_STOPS);
     }
 
     // ---- a standby cluster
@@ -472,9 +472,9 @@ class LeaderRulesTest {
 
     @Test
     void a_standby_leader_follows_the_remote_source() {
-        standbyLeader().turn().goes(Rule.LEADS_STANDBY_CLUSTER);
-        Turn turn = standbyLeader().postgres(standby(1, 1000, upstreamOf("b"), null)).turn();
-        assertThat(turn.ordered(Rule.FOLLOW_REMOTE))
+        standbyLeader().runCycle().goes(Rule.LEADS_STANDBY_CLUSTER);
+        CycleResult cycle = standbyLeader().postgres(standby(1, 1000, upstreamOf("b"), null)).runCycle();
+        assertThat(cycle.ordered(Rule.FOLLOW_REMOTE))
                 .isEqualTo(new PostgresOrder.Follow(REMOTE, true));
     }
 
@@ -483,7 +483,7 @@ class LeaderRulesTest {
         standbyLeader()
                 .postgres(standby(1, 1000, upstreamOf("b"), null))
                 .orderEnds(Rule.FOLLOW_REMOTE, new OrderResult.NeedsRestart("version 11"))
-                .turn()
+                .runCycle()
                 .begins(
                         Rule.FOLLOW_REMOTE_BY_RESTART,
                         new PostgresTask.Restart(REMOTE, Duration.ofMinutes(5)));
@@ -494,34 +494,34 @@ class LeaderRulesTest {
         standbyLeader()
                 .rewind(new RewindState.Check())
                 .compared(new Divergence.Diverged("beyond the fork"))
-                .turn()
+                .runCycle()
                 .begins(Rule.REWIND, new PostgresTask.Rewind(REMOTE));
     }
 
     @Test
     void a_standby_leader_hands_over_on_request() {
-        standbyLeader().switchover("a", "b").peer("b", standbyAt(1000)).turn().ends(Rule.HAND_OVER);
+        standbyLeader().switchover("a", "b").peer("b", standbyAt(1000)).runCycle().ends(Rule.HAND_OVER);
     }
 
     @Test
-    void a_primary_becomes_standby_leader_when_the_cluster_is_told_to_follow_another() {
+    void a_primary_becomes_standby_leader_when_the_cluster_is_demoted() {
         given().config("standby_cluster", Map.of("host", "far", "handover_from", "a"))
                 .iLead()
                 .primary()
-                .turn()
+                .runCycle()
                 .begins(
                         Rule.DEMOTE_CLUSTER,
                         new Stop(Stop.Mode.FAST, true, null, Stop.Reason.DEMOTE_CLUSTER));
     }
 
     @Test
-    void a_past_that_was_given_up_to_follow_another_cluster_bars_nobody_from_leading_later() {
+    void history_abandoned_to_follow_another_cluster_excludes_no_member_from_later_races() {
         Given follows =
                 given().standbyCluster()
                         .iLead()
                         .history(500, 800, 900)
                         .postgres(standby(2, 1000, REMOTE, "streaming"));
-        follows.turn().goes(Rule.PUBLISH_HISTORY, Rule.LEADS_STANDBY_CLUSTER);
+        follows.runCycle().goes(Rule.PUBLISH_HISTORY, Rule.LEADS_STANDBY_CLUSTER);
         follows.config("standby_cluster", Map.of())
                 .noLease()
                 .nobodyLeads()
@@ -529,73 +529,73 @@ class LeaderRulesTest {
                 .remember(m -> m.generation = "a@a")
                 .without("b")
                 .without("c")
-                .turn()
+                .runCycle()
                 .ends(Rule.PROMOTE);
     }
 
     @Test
     void a_history_that_the_followed_cluster_shares_is_kept() {
-        standbyLeader().history().turn().never(Rule.PUBLISH_HISTORY);
+        standbyLeader().history().runCycle().never(Rule.PUBLISH_HISTORY);
         given().standbyCluster()
                 .iLead()
                 .history(500, 800)
                 .postgres(standby(4, 1000, REMOTE, "streaming"))
-                .turn()
+                .runCycle()
                 .never(Rule.PUBLISH_HISTORY);
     }
 
     @Test
-    void in_pause_a_primary_stays_one_when_the_cluster_is_told_to_follow_another() {
-        given().standbyCluster().paused().iLead().primary().turn().ends(Rule.LEADS);
+    void in_pause_a_primary_is_not_demoted_when_a_standby_cluster_is_configured() {
+        given().standbyCluster().paused().iLead().primary().runCycle().ends(Rule.LEADS);
     }
 
     @Test
-    void a_standby_leader_whose_data_has_diverged_for_good_hands_over_on_request() {
+    void a_standby_leader_with_unrewindable_data_hands_over_on_request() {
         Given diverged = standbyLeader().rewind(new RewindState.Needed("two branches", false));
-        diverged.turn().goes(Rule.DIVERGED_FOR_GOOD);
-        diverged.switchover("a", "b").peer("b", standbyAt(1000)).turn().ends(Rule.HAND_OVER);
+        diverged.runCycle().goes(Rule.DIVERGED_FOR_GOOD);
+        diverged.switchover("a", "b").peer("b", standbyAt(1000)).runCycle().ends(Rule.HAND_OVER);
     }
 
     @Test
     void a_standby_leader_is_promoted_when_the_cluster_stops_following_another() {
-        given().iLead().postgres(standby(1, 1000, REMOTE, "streaming")).turn().ends(Rule.PROMOTE);
+        given().iLead().postgres(standby(1, 1000, REMOTE, "streaming")).runCycle().ends(Rule.PROMOTE);
     }
 
     // ---- the lease
 
     @Test
-    void a_lease_that_the_store_shows_with_another_is_not_believed() {
+    void a_lease_is_dropped_if_the_dcs_shows_another_leader() {
         leader().leader("b")
-                .turn()
+                .runCycle()
                 .goes(Rule.LEASE_GONE, Rule.FENCE_STALE_PRIMARY)
                 .fences(Rule.FENCE_STALE_PRIMARY);
     }
 
     @Test
-    void a_lease_that_is_gone_from_the_store_is_taken_again() {
-        leader().leader(null).turn().passes(Rule.LEASE_GONE).passes(Rule.RETAKE_LEASE);
+    void a_lease_whose_key_has_disappeared_is_reacquired() {
+        leader().leader(null).runCycle().passes(Rule.LEASE_GONE).passes(Rule.RETAKE_LEASE);
     }
 
     @Test
-    void a_key_that_carries_my_name_from_before_is_taken_over() {
-        given().leader("a").primary().turn().goes(Rule.LEASE_REGAINED, Rule.ASK_PEERS, Rule.LEADS);
+    void a_leader_key_with_this_members_name_from_an_earlier_run_is_reacquired() {
+        given().leader("a").primary().runCycle().goes(Rule.LEASE_REGAINED, Rule.ASK_PEERS, Rule.LEADS);
     }
 
     @Test
-    void a_key_with_my_name_that_is_not_mine_any_more_stops_the_primary() {
+    void the_primary_stops_if_the_leader_key_with_its_name_cannot_be_reacquired() {
         given().leader("a")
                 .primary()
                 .deniesLease(Rule.LEASE_REGAINED)
-                .turn()
+                .runCycle()
                 .fences(Rule.FENCE_STALE_PRIMARY);
     }
 
     @Test
-    void a_key_that_is_being_given_away_is_left_to_expire() {
+    void the_leader_key_is_left_to_expire_while_the_member_steps_down() {
         given().leader("a")
                 .steppingDown(SteppingDown.Why.SWITCHOVER, "b", Duration.ZERO, true)
                 .down(Given.shutDown())
-                .turn()
+                .runCycle()
                 .goes(Rule.WAIT_FOR_SUCCESSOR);
     }
 }

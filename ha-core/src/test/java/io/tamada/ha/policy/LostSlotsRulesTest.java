@@ -7,7 +7,7 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotFacts;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.state.SlotCopy;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.SlotPlan;
@@ -58,8 +58,8 @@ class LostSlotsRulesTest {
                                 true));
     }
 
-    private static SlotPlan plan(Turn turn) {
-        return ((PostgresOrder.SyncSlots) turn.ordered(Rule.SYNC_SLOTS)).plan();
+    private static SlotPlan plan(CycleResult cycle) {
+        return ((PostgresOrder.SyncSlots) cycle.ordered(Rule.SYNC_SLOTS)).plan();
     }
 
     @Test
@@ -78,64 +78,64 @@ class LostSlotsRulesTest {
                         false);
         Given primary = leader(published(cluster(false), 500), Map.of("feed", synced));
 
-        primary.turn();
+        primary.runCycle();
 
         assertThat(primary.view.status().slots()).containsEntry("feed", Lsn.of(600));
     }
 
     @Test
     void a_slot_that_never_existed_is_created() {
-        assertThat(plan(leader(cluster(false), Map.of()).turn()).wanted()).containsKey("feed");
+        assertThat(plan(leader(cluster(false), Map.of()).runCycle()).wanted()).containsKey("feed");
     }
 
     @Test
     void a_slot_that_did_not_reach_the_new_primary_is_not_created_and_stays_on_record() {
         Given primary = leader(published(cluster(false), 500), Map.of());
-        Turn turn = primary.turn();
+        CycleResult cycle = primary.runCycle();
 
-        assertThat(plan(turn).wanted()).doesNotContainKey("feed");
+        assertThat(plan(cycle).wanted()).doesNotContainKey("feed");
         assertThat(primary.view.status().slots()).containsEntry("feed", Lsn.ZERO);
-        assertThat(Problems.of(primary.observation(), turn.memory()))
+        assertThat(LocalProblems.of(primary.observation(), cycle.memory()))
                 .asString()
                 .contains("[feed] have lost their position");
-        assertThat(plan(primary.turn()).wanted()).doesNotContainKey("feed");
+        assertThat(plan(primary.runCycle()).wanted()).doesNotContainKey("feed");
     }
 
     @Test
     void an_invalidated_slot_is_left_as_it_is() {
-        SlotPlan plan = plan(leader(cluster(false), Map.of("feed", INVALIDATED)).turn());
+        SlotPlan plan = plan(leader(cluster(false), Map.of("feed", INVALIDATED)).runCycle());
 
         assertThat(plan.wanted()).doesNotContainKey("feed");
         assertThat(plan.ignored()).anyMatch(m -> m.matches("feed", INVALIDATED));
     }
 
     @Test
-    void the_option_drops_an_invalidated_slot_and_creates_a_missing_one() {
-        SlotPlan first = plan(leader(cluster(true), Map.of("feed", INVALIDATED)).turn());
+    void recreate_if_lost_drops_an_invalidated_slot_and_creates_a_missing_one() {
+        SlotPlan first = plan(leader(cluster(true), Map.of("feed", INVALIDATED)).runCycle());
         assertThat(first.wanted()).doesNotContainKey("feed");
         assertThat(first.ignored()).noneMatch(m -> m.matches("feed", INVALIDATED));
 
-        assertThat(plan(leader(published(cluster(true), 0), Map.of()).turn()).wanted())
+        assertThat(plan(leader(published(cluster(true), 0), Map.of()).runCycle()).wanted())
                 .containsKey("feed");
     }
 
     @Test
     void a_primary_tagged_nostream_keeps_its_logical_slots() {
-        assertThat(plan(leader(cluster(false).tag("nostream", true), Map.of()).turn()).wanted())
+        assertThat(plan(leader(cluster(false).tag("nostream", true), Map.of()).runCycle()).wanted())
                 .containsKey("feed");
     }
 
     @Test
     void a_standby_does_not_try_to_copy_a_lost_slot() {
-        published(cluster(false), 0).turn().never(Rule.COPY_LOGICAL_SLOTS);
+        published(cluster(false), 0).runCycle().never(Rule.COPY_LOGICAL_SLOTS);
     }
 
     @Test
     void an_attempt_that_copied_nothing_is_repeated_in_the_next_cycle() {
         Given standby = published(cluster(false), 500).without("c");
         for (int attempt = 0; attempt < 4; attempt++) {
-            standby.turn().ends(Rule.COPY_LOGICAL_SLOTS);
-            standby.turn().never(Rule.COPY_LOGICAL_SLOTS);
+            standby.runCycle().ends(Rule.COPY_LOGICAL_SLOTS);
+            standby.runCycle().never(Rule.COPY_LOGICAL_SLOTS);
             standby.later(Duration.ofSeconds(10));
         }
     }
@@ -146,7 +146,7 @@ class LostSlotsRulesTest {
         standby.remember(
                 m -> m.slotCopy = new SlotCopy(Set.of("feed"), standby.now, Instant.EPOCH, 2));
 
-        standby.later(Duration.ofSeconds(39)).turn().never(Rule.COPY_LOGICAL_SLOTS);
-        standby.later(Duration.ofSeconds(1)).turn().ends(Rule.COPY_LOGICAL_SLOTS);
+        standby.later(Duration.ofSeconds(39)).runCycle().never(Rule.COPY_LOGICAL_SLOTS);
+        standby.later(Duration.ofSeconds(1)).runCycle().ends(Rule.COPY_LOGICAL_SLOTS);
     }
 }

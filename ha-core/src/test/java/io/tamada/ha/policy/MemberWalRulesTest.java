@@ -9,7 +9,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.WalShortage;
-import io.tamada.ha.policy.questions.slots.MemberWal;
+import io.tamada.ha.policy.questions.slots.MemberWalRetention;
 import io.tamada.ha.policy.questions.slots.SlotPlanner;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.port.SlotPlan;
@@ -74,7 +74,7 @@ class MemberWalRulesTest {
         Given a = leader(1000);
         a.redo = at(400);
 
-        assertThat(((DcsEntry.Status) a.turn().wrote(Rule.PUBLISH_STATUS)).status().slots())
+        assertThat(((DcsEntry.Status) a.runCycle().wrote(Rule.PUBLISH_STATUS)).status().slots())
                 .containsEntry("a", at(400));
     }
 
@@ -97,14 +97,14 @@ class MemberWalRulesTest {
     }
 
     @Test
-    void the_slot_that_fills_the_disk_gives_way() {
+    void a_member_slot_that_fills_the_disk_is_dropped() {
         assertThat(plan(leader(200).without("c")).wanted()).containsOnlyKeys("b");
         assertThat(plan(leader(200)).wanted()).as("its agent runs").containsOnlyKeys("b");
         assertThat(plan(leader(200)).absent()).containsExactly("c");
     }
 
     @Test
-    void a_wal_sender_protects_only_the_slot_of_a_member_that_is_there() {
+    void a_wal_sender_protects_only_the_slot_of_a_member_with_a_member_key() {
         slots.put("c", SlotFacts.physical(true, at(100)));
 
         assertThat(plan(leader(200)).wanted()).containsKey("c");
@@ -112,7 +112,7 @@ class MemberWalRulesTest {
     }
 
     @Test
-    void it_stays_if_it_is_not_the_cause() {
+    void a_member_slot_is_kept_if_it_is_not_what_fills_the_disk() {
         assertThat(plan(leader(900).without("c")).wanted())
                 .as("it frees too little")
                 .containsKey("c");
@@ -129,7 +129,7 @@ class MemberWalRulesTest {
     }
 
     @Test
-    void it_stays_if_the_user_has_declared_it_or_paused_the_cluster() {
+    void a_slot_that_fills_the_disk_is_kept_if_it_is_permanent_or_the_cluster_is_paused() {
         assertThat(
                         plan(leader(200)
                                         .without("c")
@@ -146,22 +146,22 @@ class MemberWalRulesTest {
     }
 
     @Test
-    void it_is_not_created_again_and_an_alarm_names_the_member() {
-        assertThat(MemberWal.problem(leader(200).without("c").observation())).isNull();
+    void a_dropped_member_slot_is_not_recreated_and_an_alarm_names_the_member() {
+        assertThat(MemberWalRetention.problem(leader(200).without("c").observation())).isNull();
 
         slots.remove("c");
 
         assertThat(plan(leader(200).without("c")).wanted()).containsOnlyKeys("b");
-        assertThat(MemberWal.problem(leader(200).without("c").observation()))
+        assertThat(MemberWalRetention.problem(leader(200).without("c").observation()))
                 .asString()
                 .contains("[c]", "reinit");
     }
 
     @Test
-    void a_standby_that_refuses_queries_gets_no_order_for_its_slots() {
+    void slots_are_not_changed_on_a_standby_that_refuses_queries() {
         Given a = withSlots();
         a.refusesQueries = true;
 
-        a.turn().never(Rule.SYNC_SLOTS).holds(Rule.FOLLOWS);
+        a.runCycle().never(Rule.SYNC_SLOTS).holds(Rule.FOLLOWS);
     }
 }

@@ -11,7 +11,7 @@ import io.tamada.ha.model.MissingWal;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.MemberExtras;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
@@ -51,62 +51,62 @@ class MissingWalRulesTest {
 
     private static String alarm(Given given) {
         Observation seen = given.observation();
-        return String.valueOf(Problems.of(seen, seen.memory()));
+        return String.valueOf(LocalProblems.of(seen, seen.memory()));
     }
 
     @Test
-    void without_leave_to_copy_people_are_told() {
+    void missing_wal_raises_an_alarm_if_reinitialization_is_not_allowed() {
         Given stranded = stranded().settings(s -> allowed(s, false));
         assertThat(alarm(stranded)).contains("0/500 is gone on b", "tamadactl reinit CLUSTER a");
-        stranded.turn().ends(Rule.FOLLOWS).because("ALARM: 0/500 is gone on b");
+        stranded.runCycle().ends(Rule.FOLLOWS).because("ALARM: 0/500 is gone on b");
     }
 
     @Test
-    void where_the_options_allow_it_the_data_is_copied_anew() {
+    void missing_wal_causes_a_reinitialization_if_the_options_allow_it() {
         assertThat(alarm(stranded())).contains("reinitialize this member automatically");
-        stranded().turn().begins(Rule.CLONE_FOR_MISSING_WAL, COPY);
+        stranded().runCycle().begins(Rule.CLONE_FOR_MISSING_WAL, COPY);
     }
 
     @Test
-    void a_source_that_refuses_is_asked_again_soon_but_not_at_once() {
+    void a_refused_reinitialization_is_retried_after_a_short_delay() {
         Given refused =
                 stranded()
                         .remember(m -> m.clonedForWalNanos = 0L)
                         .ended(COPY, new TaskResult.Failed("no pg_hba.conf entry", true));
-        refused.turn().ends(Rule.FOLLOWS).because("no pg_hba.conf entry");
+        refused.runCycle().ends(Rule.FOLLOWS).because("no pg_hba.conf entry");
         assertThat(alarm(refused)).contains("reinitialize this member automatically");
-        refused.turn()
+        refused.runCycle()
                 .after()
                 .later(Duration.ofSeconds(2))
-                .turn()
+                .runCycle()
                 .begins(Rule.CLONE_FOR_MISSING_WAL, COPY);
     }
 
     @Test
-    void a_server_that_never_gets_consistent_is_copied_anew_too() {
+    void a_server_that_never_becomes_consistent_is_reinitialized_too() {
         given().startingFrom(upstreamOf("b"))
                 .rewind(new RewindState.Rewound())
                 .missingWal(missingFor(Given.TTL))
                 .settings(s -> allowed(s, true))
-                .turn()
+                .runCycle()
                 .begins(Rule.CLONE_FOR_MISSING_WAL, COPY);
     }
 
     @Test
-    void the_wal_gets_some_time_to_turn_up_and_more_where_there_is_an_archive() {
+    void reinitialization_waits_for_the_wal_and_waits_longer_with_an_archive() {
         stranded()
                 .missingWal(missingFor(Given.TTL.minusSeconds(1)))
-                .turn()
+                .runCycle()
                 .ends(Rule.FOLLOWS)
                 .because("30 s for the WAL");
         stranded()
                 .missingWal(new MissingWal("gone", true, Given.TTL))
-                .turn()
+                .runCycle()
                 .ends(Rule.FOLLOWS)
                 .because("600 s for the WAL");
         stranded()
                 .missingWal(new MissingWal("gone", true, Duration.ofMinutes(10)))
-                .turn()
+                .runCycle()
                 .begins(Rule.CLONE_FOR_MISSING_WAL, COPY);
     }
 
@@ -114,18 +114,18 @@ class MissingWalRulesTest {
     void data_that_may_have_diverged_stays() {
         stranded()
                 .rewind(new RewindState.Unsuspected())
-                .turn()
+                .runCycle()
                 .goes(Rule.COMPARE_WITH_LEADER, Rule.CLONE_FOR_MISSING_WAL);
         stranded()
                 .rewind(new RewindState.Unsuspected())
                 .compared(new Divergence.Undecided("no answer"))
-                .turn()
+                .runCycle()
                 .ends(Rule.FOLLOWS)
                 .because("not known");
         stranded()
                 .rewind(new RewindState.Unsuspected())
                 .compared(new Divergence.Diverged("beyond the fork"))
-                .turn()
+                .runCycle()
                 .begins(Rule.REWIND, new PostgresTask.Rewind(upstreamOf("b")));
     }
 
@@ -133,41 +133,41 @@ class MissingWalRulesTest {
     void data_that_others_may_need_stays() {
         stranded()
                 .member("b", m -> m.state(PostgresState.STARTING))
-                .turn()
+                .runCycle()
                 .because("the leader is not running");
         stranded()
                 .config("synchronous_mode", true)
                 .sync("b", "a", 0)
-                .turn()
+                .runCycle()
                 .because("may be needed");
-        stranded().paused().turn().never(Rule.CLONE_FOR_MISSING_WAL);
+        stranded().paused().runCycle().never(Rule.CLONE_FOR_MISSING_WAL);
         given().iLead()
                 .standbyCluster()
                 .postgres(standby(1, 500, new Upstream.None(), null))
                 .missingWal(missingFor(Given.TTL))
                 .settings(s -> allowed(s, true))
-                .turn()
+                .runCycle()
                 .never(Rule.CLONE_FOR_MISSING_WAL);
     }
 
     @Test
-    void one_member_at_a_time_is_copied() {
+    void members_are_reinitialized_one_at_a_time() {
         stranded()
                 .member("c", m -> m.state(PostgresState.CREATING_REPLICA))
-                .turn()
+                .runCycle()
                 .ends(Rule.FOLLOWS)
                 .because("c is reinitialized first");
         stranded()
                 .member("c", MissingWalRulesTest::lacksWal)
-                .turn()
+                .runCycle()
                 .begins(Rule.CLONE_FOR_MISSING_WAL, COPY);
         stranded()
                 .member("c", m -> lacksWal(m).state(PostgresState.STOPPING))
-                .turn()
+                .runCycle()
                 .because("c is reinitialized first");
         stranded()
                 .member("Ada", MissingWalRulesTest::lacksWal)
-                .turn()
+                .runCycle()
                 .because("Ada is reinitialized first");
     }
 
@@ -177,17 +177,17 @@ class MissingWalRulesTest {
 
     @Test
     void a_copy_that_did_not_help_is_not_made_again_at_once() {
-        Given after = stranded().turn().after();
+        Given after = stranded().runCycle().after();
         assertThat(alarm(after)).contains("tamadactl reinit CLUSTER a");
-        after.turn().ends(Rule.FOLLOWS);
-        after.later(Duration.ofHours(1)).turn().begins(Rule.CLONE_FOR_MISSING_WAL, COPY);
+        after.runCycle().ends(Rule.FOLLOWS);
+        after.later(Duration.ofHours(1)).runCycle().begins(Rule.CLONE_FOR_MISSING_WAL, COPY);
     }
 
     @Test
     void the_advice_names_restore_command_before_another_restore() {
         Observation seen =
                 given().missingWal(new MissingWal("removed", false, Duration.ZERO)).observation();
-        assertThat(String.valueOf(Problems.ofMissingWal(seen, null)))
+        assertThat(String.valueOf(LocalProblems.ofMissingWal(seen, null)))
                 .containsSubsequence("recovery_conf.restore_command", "reinit");
     }
 }

@@ -30,33 +30,33 @@ class OutageRulesTest {
     // ---- without failsafe mode
 
     @Test
-    void a_standby_waits_for_the_store() {
-        given().storeSilent().turn().goes(Rule.STORE_SILENT);
+    void a_standby_waits_for_the_dcs() {
+        given().storeSilent().runCycle().goes(Rule.STORE_SILENT);
     }
 
     @Test
     void a_stopped_server_is_started_to_serve_reads() {
-        given().storeSilent().standbyDown().turn().goes(Rule.START_READ_ONLY);
+        given().storeSilent().standbyDown().runCycle().goes(Rule.START_READ_ONLY);
         given().storeSilent()
                 .down(ControlData.State.IN_PRODUCTION)
-                .turn()
+                .runCycle()
                 .goes(Rule.START_READ_ONLY);
     }
 
     @Test
-    void data_that_is_known_to_be_another_branch_serves_nobody() {
+    void data_from_another_branch_is_not_started_to_serve_reads() {
         given().storeSilent()
                 .standbyDown()
                 .rewind(new RewindState.Needed("two branches", false))
-                .turn()
+                .runCycle()
                 .goes(Rule.STORE_SILENT);
     }
 
     @Test
-    void after_the_start_the_store_is_waited_for_first() {
+    void a_new_agent_waits_for_the_dcs_before_it_starts_the_server() {
         Given started = given().storeSilent().standbyDown();
-        started.remember(m -> m.firstTurnNanos = started.now).turn().goes(Rule.STORE_SILENT);
-        started.later(Given.TTL).turn().goes(Rule.START_READ_ONLY);
+        started.remember(m -> m.firstTurnNanos = started.now).runCycle().goes(Rule.STORE_SILENT);
+        started.later(Given.TTL).runCycle().goes(Rule.START_READ_ONLY);
     }
 
     @Test
@@ -64,31 +64,31 @@ class OutageRulesTest {
         given().iLead()
                 .storeSilent()
                 .down(ControlData.State.IN_PRODUCTION)
-                .turn()
+                .runCycle()
                 .goes(Rule.STORE_SILENT);
     }
 
     @Test
-    void a_primary_goes_on_while_its_lease_lasts() {
-        leader(Duration.ofSeconds(6)).turn().goes(Rule.STORE_SILENT_LEASE_LASTS);
+    void a_primary_keeps_running_while_its_lease_lasts() {
+        leader(Duration.ofSeconds(6)).runCycle().goes(Rule.STORE_SILENT_LEASE_LASTS);
     }
 
     @Test
-    void a_primary_looks_again_before_its_lease_is_about_to_end() {
+    void a_primary_runs_another_cycle_before_its_lease_expires() {
         leader(Duration.ofMillis(5400))
-                .turn()
+                .runCycle()
                 .goes(Rule.STORE_SILENT_LEASE_LASTS)
                 .holdsFor(Duration.ofMillis(400));
     }
 
     @Test
     void a_primary_stops_before_its_lease_ends() {
-        Turn turn = leader(Duration.ofSeconds(5)).turn();
-        turn.begins(
+        CycleResult cycle = leader(Duration.ofSeconds(5)).runCycle();
+        cycle.begins(
                 Rule.STOP_BEFORE_EDGE,
                 new Stop(Stop.Mode.FAST, false, Duration.ofMillis(2250), Stop.Reason.STORE_SILENT));
-        assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
-        assertThat(turn.memory().steppingDown()).isNotNull();
+        assertThat(cycle.memory().rewind()).isEqualTo(new RewindState.Check());
+        assertThat(cycle.memory().steppingDown()).isNotNull();
     }
 
     @Test
@@ -99,8 +99,8 @@ class OutageRulesTest {
         List.of(renewing, late, consented)
                 .forEach(each -> each.watchdogMargin = Duration.ofSeconds(15));
 
-        renewing.turn().goes(Rule.STORE_SILENT_LEASE_LASTS);
-        late.turn()
+        renewing.runCycle().goes(Rule.STORE_SILENT_LEASE_LASTS);
+        late.runCycle()
                 .begins(
                         Rule.STOP_BEFORE_EDGE,
                         new Stop(
@@ -108,7 +108,7 @@ class OutageRulesTest {
                                 false,
                                 Duration.ofMillis(500),
                                 Stop.Reason.STORE_SILENT));
-        assertThat(consented.turn().memory().lease().consentUntilNanos())
+        assertThat(consented.runCycle().memory().lease().consentUntilNanos())
                 .isEqualTo(given().now + Duration.ofSeconds(15).toNanos());
     }
 
@@ -122,24 +122,24 @@ class OutageRulesTest {
                                         false,
                                         Duration.ofMillis(2250),
                                         Stop.Reason.STORE_SILENT));
-        stopping.turn().goes(Rule.STOPS_BEFORE_EDGE);
+        stopping.runCycle().goes(Rule.STOPS_BEFORE_EDGE);
     }
 
     @Test
     void a_slow_shutdown_for_a_switchover_is_not_left_to_the_lease_guard() {
         Stop slow = new Stop(Stop.Mode.FAST, true, Duration.ofMinutes(1), Stop.Reason.SWITCHOVER);
-        leader(Duration.ofSeconds(4)).running(slow).turn().goes(Rule.STOPS_BEFORE_EDGE);
-        leader(Duration.ofSeconds(2)).running(slow).turn().fences(Rule.FENCE_AT_EDGE);
+        leader(Duration.ofSeconds(4)).running(slow).runCycle().goes(Rule.STOPS_BEFORE_EDGE);
+        leader(Duration.ofSeconds(2)).running(slow).runCycle().fences(Rule.FENCE_AT_EDGE);
     }
 
     @Test
     void a_primary_that_still_runs_at_the_last_moment_is_stopped_by_force() {
-        leader(Duration.ofMillis(500)).turn().fences(Rule.FENCE_AT_EDGE);
+        leader(Duration.ofMillis(500)).runCycle().fences(Rule.FENCE_AT_EDGE);
     }
 
     @Test
     void a_primary_without_a_lease_is_stopped_by_force() {
-        given().leader("a").primary().storeSilent().turn().fences(Rule.FENCE_AT_EDGE);
+        given().leader("a").primary().storeSilent().runCycle().fences(Rule.FENCE_AT_EDGE);
     }
 
     private static Given promoting(Duration left) {
@@ -150,26 +150,26 @@ class OutageRulesTest {
     }
 
     @Test
-    void a_promotion_under_way_is_looked_at_again_when_its_stop_is_due() {
-        promoting(Duration.ofMillis(5300)).turn().holdsFor(Duration.ofMillis(300));
+    void a_running_promotion_is_checked_again_when_its_stop_is_due() {
+        promoting(Duration.ofMillis(5300)).runCycle().holdsFor(Duration.ofMillis(300));
     }
 
     @Test
     void a_promotion_under_way_is_stopped_by_force() {
-        promoting(Duration.ofSeconds(5)).turn().fences(Rule.FENCE_AT_EDGE);
+        promoting(Duration.ofSeconds(5)).runCycle().fences(Rule.FENCE_AT_EDGE);
     }
 
     @Test
-    void in_pause_a_primary_runs_on() {
-        leader(Duration.ZERO).paused().turn().goes(Rule.STORE_SILENT);
+    void in_pause_a_primary_keeps_running() {
+        leader(Duration.ZERO).paused().runCycle().goes(Rule.STORE_SILENT);
     }
 
     @Test
-    void a_new_cluster_waits_for_the_store() {
+    void a_bootstrap_waits_for_the_dcs() {
         given().primary()
                 .storeSilent()
                 .remember(m -> m.bootstrap = BootstrapState.Phase.FINISHED)
-                .turn()
+                .runCycle()
                 .goes(Rule.STORE_SILENT_DURING_BOOTSTRAP);
     }
 
@@ -183,9 +183,9 @@ class OutageRulesTest {
     }
 
     @Test
-    void a_primary_that_stopped_for_want_of_the_store_is_started_to_serve_reads() {
+    void a_primary_stopped_by_a_dcs_outage_is_started_to_serve_reads() {
         stopped()
-                .turn()
+                .runCycle()
                 .begins(
                         Rule.START_READ_ONLY,
                         new PostgresTask.StartStandby(
@@ -193,16 +193,16 @@ class OutageRulesTest {
     }
 
     @Test
-    void a_server_that_was_stopped_for_another_reason_stays_down_while_the_store_is_silent() {
+    void a_server_stopped_for_another_reason_stays_down_while_the_dcs_is_unreachable() {
         stopped()
                 .steppingDown(SteppingDown.Why.SWITCHOVER, "b", Duration.ofSeconds(9), true)
-                .turn()
+                .runCycle()
                 .goes(Rule.STORE_SILENT);
     }
 
     @Test
     void in_pause_a_server_that_stopped_stays_down() {
-        stopped().paused().turn().goes(Rule.STORE_SILENT);
+        stopped().paused().runCycle().goes(Rule.STORE_SILENT);
     }
 
     @Test
@@ -213,16 +213,16 @@ class OutageRulesTest {
                                 new PostgresTask.StartStandby(
                                         Upstream.none(), false, Duration.ofMinutes(5)),
                                 new TaskResult.Failed("no space", true));
-        Turn turn = failed.turn();
-        turn.goes(Rule.START_FAILED).holdsFor(Duration.ofSeconds(2));
-        turn.after().turn().goes(Rule.START_READ_ONLY);
+        CycleResult cycle = failed.runCycle();
+        cycle.goes(Rule.START_FAILED).holdsFor(Duration.ofSeconds(2));
+        cycle.after().runCycle().goes(Rule.START_READ_ONLY);
     }
 
     @Test
-    void a_server_that_serves_reads_has_stepped_down() {
-        Turn turn = stopped().postgres(Given.standby(1, 1000, Upstream.none(), null)).turn();
-        turn.goes(Rule.STORE_SILENT);
-        assertThat(turn.memory().steppingDown()).isNull();
+    void stepping_down_is_complete_once_the_server_serves_reads() {
+        CycleResult cycle = stopped().postgres(Given.standby(1, 1000, Upstream.none(), null)).runCycle();
+        cycle.goes(Rule.STORE_SILENT);
+        assertThat(cycle.memory().steppingDown()).isNull();
     }
 
     // ---- with failsafe mode
@@ -232,10 +232,10 @@ class OutageRulesTest {
     }
 
     @Test
-    void the_others_are_asked_from_the_first_silence_on() {
-        Turn turn = failsafe(Duration.ofSeconds(25)).consents("b").consents("c").turn();
-        turn.goes(Rule.ASK_CONSENT, Rule.LEADS_BY_CONSENT);
-        assertThat(turn.memory().lease().consentUntilNanos())
+    void consent_is_requested_from_the_first_failed_dcs_call() {
+        CycleResult cycle = failsafe(Duration.ofSeconds(25)).consents("b").consents("c").runCycle();
+        cycle.goes(Rule.ASK_CONSENT, Rule.LEADS_BY_CONSENT);
+        assertThat(cycle.memory().lease().consentUntilNanos())
                 .isEqualTo(given().now + Given.TTL.toNanos());
     }
 
@@ -250,22 +250,22 @@ class OutageRulesTest {
     }
 
     @Test
-    void who_is_perhaps_in_the_list_has_to_consent_too() {
-        Given silent = unsure().turn().passes(Rule.PUBLISH_FAILSAFE).after().storeSilent();
+    void members_of_an_unconfirmed_failsafe_list_must_consent_too() {
+        Given silent = unsure().runCycle().passes(Rule.PUBLISH_FAILSAFE).after().storeSilent();
 
-        silent.consents("b").turn().goes(Rule.ASK_CONSENT, Rule.STORE_SILENT_LEASE_LASTS);
-        silent.consents("c").turn().goes(Rule.ASK_CONSENT, Rule.LEADS_BY_CONSENT);
+        silent.consents("b").runCycle().goes(Rule.ASK_CONSENT, Rule.STORE_SILENT_LEASE_LASTS);
+        silent.consents("c").runCycle().goes(Rule.ASK_CONSENT, Rule.LEADS_BY_CONSENT);
     }
 
     @Test
-    void what_was_in_doubt_is_certain_with_the_next_write_that_is_applied() {
-        Turn doubted = unsure().turn();
+    void an_applied_write_resolves_earlier_unconfirmed_failsafe_lists() {
+        CycleResult doubted = unsure().runCycle();
         assertThat(doubted.memory().failsafeList().listInDoubt()).isNotNull();
 
         Given next =
                 doubted.after()
                         .storeSays(Rule.PUBLISH_FAILSAFE, new WriteResult.Applied(Revision.of(2)));
-        Turn written = next.turn().passes(Rule.PUBLISH_FAILSAFE);
+        CycleResult written = next.runCycle().passes(Rule.PUBLISH_FAILSAFE);
         assertThat(written.memory().failsafeList().listInDoubt()).isNull();
         assertThat(written.memory().failsafeList().listIsOurs()).isTrue();
     }
@@ -276,13 +276,13 @@ class OutageRulesTest {
                 .remember(m -> m.listIsOurs = false)
                 .consents("b")
                 .consents("c")
-                .turn()
+                .runCycle()
                 .goes(Rule.STOP_BEFORE_EDGE)
                 .because("the list is not confirmed");
     }
 
     @Test
-    void a_promotion_is_not_carried_on_by_consent() {
+    void failsafe_consent_does_not_cover_a_promotion() {
         failsafe(Duration.ofSeconds(5))
                 .postgres(Given.standby(1, 1000, null, null))
                 .running(
@@ -291,14 +291,14 @@ class OutageRulesTest {
                                 Duration.ofMinutes(1)))
                 .consents("b")
                 .consents("c")
-                .turn()
+                .runCycle()
                 .fences(Rule.FENCE_AT_EDGE);
     }
 
     @Test
-    void consent_carries_a_primary_over_the_end_of_its_lease() {
-        Turn first = failsafe(Duration.ofSeconds(1)).consents("b").consents("c").turn();
-        Turn second = first.after().noLease().later(Duration.ofSeconds(7)).turn();
+    void failsafe_consent_keeps_a_primary_running_after_its_lease_expires() {
+        CycleResult first = failsafe(Duration.ofSeconds(1)).consents("b").consents("c").runCycle();
+        CycleResult second = first.after().noLease().later(Duration.ofSeconds(7)).runCycle();
         second.goes(Rule.ASK_CONSENT, Rule.LEADS_BY_CONSENT);
         assertThat(second.memory().lease().consentUntilNanos())
                 .isEqualTo(given().now + Duration.ofSeconds(37).toNanos());
@@ -308,7 +308,7 @@ class OutageRulesTest {
     void one_member_that_does_not_consent_is_enough_to_stop() {
         failsafe(Duration.ofSeconds(5))
                 .consents("b")
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_CONSENT, Rule.STOP_BEFORE_EDGE)
                 .because("c did not consent");
     }
@@ -317,7 +317,7 @@ class OutageRulesTest {
     void one_member_that_does_not_consent_changes_nothing_while_the_lease_lasts() {
         failsafe(Duration.ofSeconds(25))
                 .consents("b")
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_CONSENT, Rule.STORE_SILENT_LEASE_LASTS);
     }
 
@@ -329,7 +329,7 @@ class OutageRulesTest {
                         .remember(m ->
                                 m.consentUntilNanos =
                                         given().now + Duration.ofSeconds(5).toNanos());
-        Turn stops = later.turn().goes(Rule.ASK_CONSENT, Rule.STOP_BEFORE_EDGE);
+        CycleResult stops = later.runCycle().goes(Rule.ASK_CONSENT, Rule.STOP_BEFORE_EDGE);
 
         Given stopping =
                 stops.after()
@@ -339,19 +339,19 @@ class OutageRulesTest {
                                         false,
                                         Duration.ofMillis(2250),
                                         Stop.Reason.STORE_SILENT));
-        stopping.turn().goes(Rule.STOPS_BEFORE_EDGE);
-        stopping.later(Duration.ofMillis(4500)).turn().fences(Rule.FENCE_AT_EDGE);
+        stopping.runCycle().goes(Rule.STOPS_BEFORE_EDGE);
+        stopping.later(Duration.ofMillis(4500)).runCycle().fences(Rule.FENCE_AT_EDGE);
     }
 
     @Test
     void consent_ends_with_the_primary_that_it_was_given_to() {
-        Turn turn =
+        CycleResult cycle =
                 failsafe(Duration.ofSeconds(5))
                         .noLease()
                         .down(ControlData.State.IN_PRODUCTION)
                         .remember(m -> m.consentUntilNanos = given().now + Given.TTL.toNanos())
-                        .turn();
-        assertThat(turn.memory().lease().consentUntilNanos()).isZero();
+                        .runCycle();
+        assertThat(cycle.memory().lease().consentUntilNanos()).isZero();
     }
 
     @Test
@@ -360,55 +360,55 @@ class OutageRulesTest {
                 .noLease()
                 .consents("b")
                 .consents("c")
-                .turn()
+                .runCycle()
                 .fences(Rule.FENCE_AT_EDGE);
     }
 
     @Test
-    void a_lease_that_the_store_refused_is_not_replaced_by_consent() {
+    void consent_does_not_replace_a_lease_that_the_dcs_refused() {
         failsafe(Duration.ofSeconds(5))
                 .leaseRefused()
                 .remember(m -> m.consentUntilNanos = given().now + Given.TTL.toNanos())
                 .consents("b")
                 .consents("c")
-                .turn()
+                .runCycle()
                 .never(Rule.ASK_CONSENT);
     }
 
     @Test
-    void consent_is_not_asked_for_where_another_was_seen_leading() {
+    void consent_is_not_requested_after_another_leader_was_seen() {
         failsafe(Duration.ofSeconds(5))
                 .knownStore(v -> v.leader(Given.B))
                 .consents("b")
                 .consents("c")
-                .turn()
+                .runCycle()
                 .goes(Rule.STOP_BEFORE_EDGE);
     }
 
     @Test
-    void who_is_not_in_the_list_does_not_ask() {
+    void a_primary_outside_the_failsafe_list_requests_no_consent() {
         leader(Duration.ofSeconds(5))
                 .config("failsafe_mode", true)
-                .turn()
+                .runCycle()
                 .goes(Rule.STOP_BEFORE_EDGE)
                 .because("not in the failsafe list");
     }
 
     @Test
-    void who_is_alone_in_the_list_consents_to_itself() {
+    void the_only_member_of_the_failsafe_list_needs_no_consent() {
         leader(Duration.ofSeconds(5))
                 .config("failsafe_mode", true)
                 .failsafe("a")
-                .turn()
+                .runCycle()
                 .goes(Rule.LEADS_BY_CONSENT);
     }
 
     @Test
-    void a_list_that_names_a_silent_stranger_stops_the_primary() {
+    void an_unreachable_unknown_member_in_the_failsafe_list_stops_the_primary() {
         failsafe(Duration.ofSeconds(5))
                 .failsafe("a", "b", "x")
                 .consents("b")
-                .turn()
+                .runCycle()
                 .ends(Rule.STOP_BEFORE_EDGE);
     }
 
@@ -422,53 +422,53 @@ class OutageRulesTest {
     void the_consent_of_a_majority_is_enough_where_promotion_needs_one_too() {
         majority(Duration.ofSeconds(5))
                 .consents("b")
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_CONSENT, Rule.LEADS_BY_CONSENT);
         majority(Duration.ofSeconds(5))
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_CONSENT, Rule.STOP_BEFORE_EDGE)
                 .because("c did not consent");
     }
 
     @Test
-    void who_has_just_voted_for_another_has_no_consent_for_itself() {
+    void a_primary_that_has_just_voted_for_another_member_cannot_consent_to_itself() {
         majority(Duration.ofSeconds(5))
                 .iAmBound()
                 .consents("b")
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_CONSENT, Rule.STOP_BEFORE_EDGE);
         majority(Duration.ofSeconds(5))
                 .iAmBound()
                 .consents("b")
                 .consents("c")
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_CONSENT, Rule.LEADS_BY_CONSENT);
     }
 
     @Test
-    void while_a_list_is_in_doubt_a_majority_is_not_enough() {
+    void a_majority_is_not_enough_while_a_list_write_is_unconfirmed() {
         majority(Duration.ofSeconds(5))
                 .remember(m -> m.listInDoubt = FailsafeList.ofAll(Given.urls("a", "b", "x")))
                 .consents("b")
                 .consents("c")
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_CONSENT, Rule.STOP_BEFORE_EDGE)
                 .because("x did not consent");
     }
 
     @Test
-    void consent_that_took_half_its_time_to_come_does_not_count() {
+    void consent_that_arrives_after_half_of_its_validity_is_ignored() {
         majority(Duration.ofSeconds(25))
                 .consents("b")
                 .answersTake(Duration.ofSeconds(15))
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_CONSENT, Rule.STORE_SILENT_LEASE_LASTS)
                 .because("too late");
     }
 
     @Test
-    void consent_is_counted_on_for_no_longer_than_the_list_says() {
-        Turn turn =
+    void consent_lasts_no_longer_than_the_failsafe_list_allows() {
+        CycleResult cycle =
                 leader(Duration.ofSeconds(5))
                         .config("failsafe_mode", "quorum")
                         .knownStore(v ->
@@ -476,18 +476,18 @@ class OutageRulesTest {
                                         new FailsafeList(
                                                 Given.urls("a", "b", "c"), Duration.ofSeconds(7))))
                         .consents("b")
-                        .turn();
-        assertThat(turn.memory().lease().consentUntilNanos())
+                        .runCycle();
+        assertThat(cycle.memory().lease().consentUntilNanos())
                 .isEqualTo(given().now + Duration.ofSeconds(7).toNanos());
     }
 
     @Test
-    void consent_ends_when_the_store_is_back() {
-        Turn turn =
+    void consent_ends_when_the_dcs_is_reachable_again() {
+        CycleResult cycle =
                 given().iLead()
                         .primary()
                         .remember(m -> m.consentUntilNanos = given().now + 1)
-                        .turn();
-        assertThat(turn.memory().lease().consentUntilNanos()).isZero();
+                        .runCycle();
+        assertThat(cycle.memory().lease().consentUntilNanos()).isZero();
     }
 }

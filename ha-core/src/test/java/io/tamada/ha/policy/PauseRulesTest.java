@@ -33,32 +33,32 @@ class PauseRulesTest {
     @ParameterizedTest
     @MethodSource("leftovers")
     void a_standby_that_the_operator_stopped_stays_down(RewindState leftover) {
-        given().paused().rewind(leftover).standbyDown().turn().goes(Rule.DOWN_IN_PAUSE);
+        given().paused().rewind(leftover).standbyDown().runCycle().goes(Rule.DOWN_IN_PAUSE);
     }
 
     @Test
     void a_running_standby_is_not_stopped_for_a_rewind() {
-        Turn turn = given().paused().rewind(new RewindState.Needed("ahead", true)).turn();
-        turn.goes(Rule.FOLLOW, Rule.WAIT_FOR_RESUME);
-        assertThat(turn.last().says()).contains("rewind");
+        CycleResult cycle = given().paused().rewind(new RewindState.Needed("ahead", true)).runCycle();
+        cycle.goes(Rule.FOLLOW, Rule.WAIT_FOR_RESUME);
+        assertThat(cycle.last().says()).contains("rewind");
     }
 
     @Test
-    void the_start_after_a_reinitialization_is_owed_once() {
-        Turn started =
+    void a_server_is_started_only_once_after_a_reinitialization() {
+        CycleResult started =
                 given().paused()
                         .standbyDown()
                         .ended(
                                 new PostgresTask.Reinitialize(upstreamOf("b"), false),
                                 TaskResult.success())
-                        .turn();
+                        .runCycle();
         started.ends(Rule.START_STANDBY);
         started.after()
                 .ended(
                         new PostgresTask.StartStandby(
                                 upstreamOf("b"), false, Duration.ofMinutes(5)),
                         TaskResult.success())
-                .turn()
+                .runCycle()
                 .goes(Rule.DOWN_IN_PAUSE);
     }
 
@@ -80,7 +80,7 @@ class PauseRulesTest {
 
     @Test
     void a_standby_leader_takes_its_key_again() {
-        withoutLeader(source()).turn().passes(Rule.RETAKE_LEASE).ends(Rule.LEADS_STANDBY_CLUSTER);
+        withoutLeader(source()).runCycle().passes(Rule.RETAKE_LEASE).ends(Rule.LEADS_STANDBY_CLUSTER);
     }
 
     @Test
@@ -88,25 +88,25 @@ class PauseRulesTest {
         Given restarted = withoutLeader(null).remember(m -> m.lastHealthy = null);
         restarted.lastUpstream =
                 new Upstream.Member(MemberName.of("far:5432"), "postgres://far:5432");
-        restarted.turn().passes(Rule.RETAKE_LEASE);
+        restarted.runCycle().passes(Rule.RETAKE_LEASE);
     }
 
     @Test
     void the_other_members_of_a_standby_cluster_do_not_take_the_key() {
-        withoutLeader(upstreamOf("b")).turn().never(Rule.RETAKE_LEASE).ends(Rule.NO_RACE_IN_PAUSE);
-        withoutLeader(null).turn().never(Rule.RETAKE_LEASE).ends(Rule.NO_RACE_IN_PAUSE);
+        withoutLeader(upstreamOf("b")).runCycle().never(Rule.RETAKE_LEASE).ends(Rule.NO_RACE_IN_PAUSE);
+        withoutLeader(null).runCycle().never(Rule.RETAKE_LEASE).ends(Rule.NO_RACE_IN_PAUSE);
     }
 
     @Test
     void a_standby_leader_leaves_the_key_to_a_requested_candidate() {
-        withoutLeader(source()).failoverTo("b").turn().never(Rule.RETAKE_LEASE);
+        withoutLeader(source()).failoverTo("b").runCycle().never(Rule.RETAKE_LEASE);
     }
 
     @Test
     void a_nofailover_member_that_follows_the_source_does_not_take_the_key() {
         withoutLeader(source())
                 .tag("nofailover", true)
-                .turn()
+                .runCycle()
                 .never(Rule.RETAKE_LEASE)
                 .ends(Rule.NO_RACE_IN_PAUSE);
     }
@@ -115,7 +115,7 @@ class PauseRulesTest {
     void a_member_that_has_seen_another_leader_does_not_take_the_key() {
         withoutLeader(source())
                 .remember(m -> m.lastHealthy = given().view)
-                .turn()
+                .runCycle()
                 .never(Rule.RETAKE_LEASE)
                 .ends(Rule.NO_RACE_IN_PAUSE);
     }

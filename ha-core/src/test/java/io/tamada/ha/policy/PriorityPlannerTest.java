@@ -1,8 +1,8 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.QuorumWorld.ME;
-import static io.tamada.ha.policy.QuorumWorld.letters;
-import static io.tamada.ha.policy.QuorumWorld.members;
+import static io.tamada.ha.policy.QuorumModel.ME;
+import static io.tamada.ha.policy.QuorumModel.letters;
+import static io.tamada.ha.policy.QuorumModel.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.MemberName;
@@ -47,7 +47,7 @@ class PriorityPlannerTest {
             return switch (step) {
                 case SyncStep.WriteKey(SyncState state) -> new EngineContext(state, setting);
                 case SyncStep.SetNames(String text) -> new EngineContext(key, text);
-                case SyncStep.Settled _, SyncStep.Await _, SyncStep.Lacking _ -> this;
+                case SyncStep.Settled _, SyncStep.Await _, SyncStep.TooFewStandbys _ -> this;
             };
         }
 
@@ -90,7 +90,7 @@ class PriorityPlannerTest {
                     a wildcard at a take-over is replaced| a:  | *         | b  |    | b
                     a wildcard without standbys goes    | a:  | *         |    |    | off
                     """)
-    void worked_examples_go_step_by_step(
+    void the_example_transitions_take_the_expected_steps(
             String name,
             String key,
             String setting,
@@ -117,18 +117,18 @@ class PriorityPlannerTest {
             case SyncStep.SetNames(String names) -> names.isEmpty() ? "off" : names;
             case SyncStep.Await _ -> "wait";
             case SyncStep.Settled() -> "settled";
-            case SyncStep.Lacking() -> "lacking";
+            case SyncStep.TooFewStandbys() -> "lacking";
         };
     }
 
     @Test
     void strict_mode_keeps_the_names_in_the_key_when_all_leave() {
         EngineContext world = EngineContext.of("a", "b", "b");
-        assertThat(world.next(Set.of(), Set.of(), true)).isEqualTo(new SyncStep.Lacking());
+        assertThat(world.next(Set.of(), Set.of(), true)).isEqualTo(new SyncStep.TooFewStandbys());
     }
 
     @Test
-    void strict_mode_without_any_name_waits_for_one_that_nobody_has() {
+    void strict_mode_without_standbys_waits_for_the_placeholder_name() {
         EngineContext world = EngineContext.of("a", "", "");
         assertThat(world.next(Set.of(), Set.of(), true))
                 .isEqualTo(new SyncStep.SetNames("__patroni_strict_sync_replica_placeholder__"));
@@ -188,7 +188,7 @@ class PriorityPlannerTest {
             Set<MemberName> confirmed = new TreeSet<>(picked);
             confirmed.retainAll(world.names());
             SyncStep step = world.next(picked, confirmed, strict);
-            if (step instanceof SyncStep.Lacking) {
+            if (step instanceof SyncStep.TooFewStandbys) {
                 assertThat(picked).isEmpty();
                 return;
             }

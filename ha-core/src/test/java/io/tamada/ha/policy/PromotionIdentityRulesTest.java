@@ -1,6 +1,6 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +18,7 @@ import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.MemberExtras;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.questions.recovery.TimelineGaps;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.port.PostgresOrder;
@@ -89,26 +89,26 @@ class PromotionIdentityRulesTest {
         return member.config("synchronous_mode", "quorum").sync(leader, voters, quorum);
     }
 
-    private static List<Timeline> skipped(Turn turn) {
-        return ((PostgresTask.Promote) turn.begun(Rule.PROMOTE)).skipped();
+    private static List<Timeline> skipped(CycleResult cycle) {
+        return ((PostgresTask.Promote) cycle.begun(Rule.PROMOTE)).skipped();
     }
 
     // ---- reservation
 
     @Test
     void the_next_number_is_reserved_before_the_promotion() {
-        Turn turn = candidate(FIRST, 1000).iLead().turn();
+        CycleResult cycle = candidate(FIRST, 1000).iLead().runCycle();
 
-        assertThat(turn.after().view.status().reservation())
+        assertThat(cycle.after().view.status().reservation())
                 .isEqualTo(new ClusterStatus.Reservation(Timeline.of(2), Given.A));
-        assertThat(skipped(turn)).isEmpty();
+        assertThat(skipped(cycle)).isEmpty();
     }
 
     @Test
     void numbers_that_another_member_may_have_used_are_skipped() {
-        assertThat(skipped(reserved(candidate(FIRST, 1000).iLead(), 3, "b").turn()))
+        assertThat(skipped(reserved(candidate(FIRST, 1000).iLead(), 3, "b").runCycle()))
                 .containsExactly(Timeline.of(2), Timeline.of(3));
-        assertThat(skipped(published(candidate(FIRST, 1000).iLead(), THIRD).turn()))
+        assertThat(skipped(published(candidate(FIRST, 1000).iLead(), THIRD).runCycle()))
                 .containsExactly(Timeline.of(2), Timeline.of(3));
     }
 
@@ -117,10 +117,10 @@ class PromotionIdentityRulesTest {
         assertThat(
                         skipped(
                                 reserved(candidate(FIRST, 1000).iLead(), 2, "a")
-                                        .turn()
+                                        .runCycle()
                                         .never(Rule.RESERVE_TIMELINE)))
                 .isEmpty();
-        reserved(candidate(EARLIER, 1000).iLead(), 2, "a").turn().passes(Rule.RESERVE_TIMELINE);
+        reserved(candidate(EARLIER, 1000).iLead(), 2, "a").runCycle().passes(Rule.RESERVE_TIMELINE);
     }
 
     @Test
@@ -128,7 +128,7 @@ class PromotionIdentityRulesTest {
         candidate(FIRST, 1000)
                 .iLead()
                 .refuses(Rule.RESERVE_TIMELINE)
-                .turn()
+                .runCycle()
                 .holds(Rule.TIMELINE_NOT_RESERVED);
     }
 
@@ -136,7 +136,7 @@ class PromotionIdentityRulesTest {
     void the_new_primary_replaces_the_reservation_with_its_lineage() {
         ClusterStatus status =
                 reserved(candidate(THIRD, 1000).iLead().primary(3, 1000), 3, "a")
-                        .turn()
+                        .runCycle()
                         .after()
                         .view
                         .status();
@@ -146,21 +146,21 @@ class PromotionIdentityRulesTest {
     }
 
     private static Given promotionEnds(Given member, TaskResult result) {
-        Turn begun = member.turn();
+        CycleResult begun = member.runCycle();
         return begun.after().ended(begun.begun(Rule.PROMOTE), result);
     }
 
     @Test
-    void a_number_is_given_back_if_pre_promote_refuses() {
-        Turn turn = promotionEnds(candidate(FIRST, 1000).iLead(), REFUSED).turn();
-        turn.passes(Rule.WITHDRAW_TIMELINE).passes(Rule.PRE_PROMOTE_FAILED);
-        assertThat(turn.after().view.status().reservation()).isNull();
+    void a_reservation_is_withdrawn_if_pre_promote_fails() {
+        CycleResult cycle = promotionEnds(candidate(FIRST, 1000).iLead(), REFUSED).runCycle();
+        cycle.passes(Rule.WITHDRAW_TIMELINE).passes(Rule.PRE_PROMOTE_FAILED);
+        assertThat(cycle.after().view.status().reservation()).isNull();
     }
 
     @Test
     void a_withdrawal_restores_the_reservation_of_a_lost_member() {
-        Turn turn = promotionEnds(reserved(candidate(FIRST, 1000).iLead(), 2, "b"), REFUSED).turn();
-        assertThat(turn.after().view.status().reservation())
+        CycleResult cycle = promotionEnds(reserved(candidate(FIRST, 1000).iLead(), 2, "b"), REFUSED).runCycle();
+        assertThat(cycle.after().view.status().reservation())
                 .isEqualTo(new ClusterStatus.Reservation(Timeline.of(2), MemberName.of("b")));
     }
 
@@ -170,16 +170,16 @@ class PromotionIdentityRulesTest {
                 promotionEnds(
                                 candidate(FIRST, 1000).iLead(),
                                 new TaskResult.Failed("timed out", true))
-                        .turn()
+                        .runCycle()
                         .after()
                         .idle();
         promotionEnds(timedOut, REFUSED)
-                .turn()
+                .runCycle()
                 .passes(Rule.PRE_PROMOTE_FAILED)
                 .never(Rule.WITHDRAW_TIMELINE);
         // Reserved by an earlier agent, or under an earlier lease.
         promotionEnds(reserved(candidate(FIRST, 1000).iLead(), 2, "a"), REFUSED)
-                .turn()
+                .runCycle()
                 .passes(Rule.PRE_PROMOTE_FAILED)
                 .never(Rule.WITHDRAW_TIMELINE);
     }
@@ -210,14 +210,14 @@ class PromotionIdentityRulesTest {
                         quorum(candidate(EARLIER, 1000), "b", "ac", 1)
                                 .peer("c", standbyAt(900).lineage(EARLIER));
 
-        reserved(voter.get(), 2, "b").turn().passes(Rule.WIN_RACE);
-        voter.get().turn().holds(Rule.DCS_OUTDATED);
+        reserved(voter.get(), 2, "b").runCycle().passes(Rule.WIN_RACE);
+        voter.get().runCycle().holds(Rule.DCS_OUTDATED);
     }
 
     @Test
     void a_member_on_a_skipped_timeline_has_diverged() {
         published(candidate(EARLIER, 9000), THIRD)
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST)
                 .because("not part of the cluster history");
     }
@@ -225,12 +225,12 @@ class PromotionIdentityRulesTest {
     @Test
     void more_wal_from_another_promotion_does_not_win() {
         published(candidate(EARLIER, 9000), LATER)
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST)
                 .because("another promotion");
         published(candidate(LATER, 1000), LATER)
                 .peer("c", standbyAt(9000).lineage(EARLIER))
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
     }
 
@@ -239,13 +239,13 @@ class PromotionIdentityRulesTest {
         candidate(EARLIER, 9000)
                 .history(FORK)
                 .peer("c", standbyAt(1000).lineage(LATER))
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST)
                 .because("began later");
         candidate(LATER, 1000)
                 .history(FORK)
                 .peer("c", standbyAt(9000).lineage(EARLIER))
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
     }
 
@@ -256,13 +256,13 @@ class PromotionIdentityRulesTest {
 
         outsider.get()
                 .peer("c", standbyAt(1000).lineage(EARLIER))
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST);
         outsider.get()
                 .peer("c", standbyAt(FORK + 1).lineage(FIRST))
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST);
-        outsider.get().peer("c", standbyAt(FORK).lineage(FIRST)).turn().passes(Rule.WIN_RACE);
+        outsider.get().peer("c", standbyAt(FORK).lineage(FIRST)).runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
@@ -270,7 +270,7 @@ class PromotionIdentityRulesTest {
         reserved(quorum(candidate(FIRST, 1000), "b", "a", 0), 3, "b")
                 .member("c", m -> m.timeline(Timeline.of(2)))
                 .peer("c", standbyAt(9000).lineage(EARLIER))
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
     }
 
@@ -278,7 +278,7 @@ class PromotionIdentityRulesTest {
     void a_voter_on_a_superseded_branch_votes_whatever_its_position() {
         reserved(quorum(candidate(THIRD, 1000), "b", "ac", 1), 3, "b")
                 .peer("c", standbyAt(9000).lineage(EARLIER))
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
     }
 
@@ -286,7 +286,7 @@ class PromotionIdentityRulesTest {
     void a_member_without_a_lineage_is_compared_by_position() {
         published(candidate(LATER, 1000), LATER)
                 .peer("c", standbyAt(9000).timeline(2))
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_THE_HEALTHIEST);
     }
 
@@ -296,7 +296,7 @@ class PromotionIdentityRulesTest {
                 .primary(2, 1000)
                 .switchover("a", "c")
                 .peer("c", standbyAt(9000).lineage(EARLIER))
-                .turn()
+                .runCycle()
                 .never(Rule.HAND_OVER);
     }
 
@@ -304,21 +304,21 @@ class PromotionIdentityRulesTest {
 
     @ParameterizedTest
     @EnumSource
-    void only_divergence_discounts_a_later_timeline(PromotionObstacle obstacle) {
-        Answers newer = standbyAt(9000).lineage(LATER).obstacle(obstacle);
-        Turn crashed =
+    void a_later_timeline_is_ignored_only_if_it_has_diverged(PromotionObstacle obstacle) {
+        PeerAnswerBuilder newer = standbyAt(9000).lineage(LATER).obstacle(obstacle);
+        CycleResult crashed =
                 given().leader("a")
                         .down(ControlData.State.IN_PRODUCTION)
                         .peer("b", newer)
                         .peer("c", standbyAt(1000))
-                        .turn();
-        Turn stale =
+                        .runCycle();
+        CycleResult stale =
                 candidate(FIRST, FORK)
                         .config("synchronous_mode", true)
                         .sync("b", "a", 0)
                         .member("c", m -> m.timeline(Timeline.of(2)))
                         .peer("c", newer)
-                        .turn();
+                        .runCycle();
 
         if (obstacle == PromotionObstacle.DIVERGED) {
             crashed.ends(Rule.START_CRASHED_PRIMARY);
@@ -334,7 +334,7 @@ class PromotionIdentityRulesTest {
         given().leader("a")
                 .down(ControlData.State.IN_PRODUCTION)
                 .peer("b", standbyAt(9000).timeline(2).watchdogFailed())
-                .turn()
+                .runCycle()
                 .passes(Rule.SUPERSEDED);
     }
 
@@ -352,9 +352,9 @@ class PromotionIdentityRulesTest {
                                                         .timeline(Timeline.of(LATER.timeline()))
                                                         .position(Lsn.of(1000)));
 
-        publishes(standby.get(), "b", LATER).turn().passes(Rule.FOLLOW);
+        publishes(standby.get(), "b", LATER).runCycle().passes(Rule.FOLLOW);
         publishes(standby.get(), "b", EARLIER)
-                .turn()
+                .runCycle()
                 .never(Rule.FOLLOW)
                 .holds(Rule.DIVERGENCE_UNKNOWN);
     }
@@ -376,8 +376,8 @@ class PromotionIdentityRulesTest {
                                         true,
                                         false));
 
-        Turn turn = standby.turn().never(Rule.FOLLOW).holds(Rule.DIVERGED_FOR_GOOD);
-        assertThat(Problems.of(standby.observation(), turn.memory()))
+        CycleResult cycle = standby.runCycle().never(Rule.FOLLOW).holds(Rule.DIVERGED_FOR_GOOD);
+        assertThat(LocalProblems.of(standby.observation(), cycle.memory()))
                 .asString()
                 .contains("different promotions", "tamadactl reinit");
     }
@@ -392,12 +392,12 @@ class PromotionIdentityRulesTest {
         assertThat(
                         on(cluster.get(), FIRST, FORK)
                                 .tag("replicatefrom", "c")
-                                .turn()
+                                .runCycle()
                                 .ordered(Rule.FOLLOW))
                 .isEqualTo(new PostgresOrder.Follow(Given.upstreamOf("b"), false));
         cluster.get()
                 .noData()
-                .turn()
+                .runCycle()
                 .begins(Rule.CLONE, new PostgresTask.Clone(Given.upstreamOf("b"), false));
     }
 
@@ -411,16 +411,16 @@ class PromotionIdentityRulesTest {
                                 .primary(2, 1000),
                         2,
                         "a");
-        primary.turn().passes(Rule.RETAKE_LEASE).passes(Rule.PUBLISH_STATUS);
+        primary.runCycle().passes(Rule.RETAKE_LEASE).passes(Rule.PUBLISH_STATUS);
         assertThat(primary.view.failsafe().value().members()).hasSize(2);
-        primary.turn();
+        primary.runCycle();
         assertThat(primary.view.failsafe().value().members()).hasSize(3);
     }
 
-    private static Turn followingThird(Lineage mine, long position) {
+    private static CycleResult followingThird(Lineage mine, long position) {
         return publishes(on(given(), mine, position), "b", THIRD)
                 .rewind(new RewindState.Check())
-                .turn();
+                .runCycle();
     }
 
     @Test

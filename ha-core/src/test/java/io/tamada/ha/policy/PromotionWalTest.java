@@ -32,20 +32,20 @@ class PromotionWalTest {
     }
 
     @Test
-    void with_every_acknowledged_commit_it_needs_nothing() {
+    void a_winner_with_every_acknowledged_commit_needs_nothing_from_the_archive() {
         assertThat(need(synchronous(1000))).isEqualTo(ArchiveNeed.NONE);
         assertThat(need(given().optime(1000).switchover("b", "a"))).isEqualTo(ArchiveNeed.NONE);
     }
 
     @Test
-    void within_the_allowed_lag_it_may_lack_the_latest_commits() {
+    void a_winner_within_the_lag_limit_may_need_the_latest_commits_from_the_archive() {
         assertThat(need(given().optime(1000))).isEqualTo(ArchiveNeed.LATEST_COMMITS);
         assertThat(need(synchronous(1001))).isEqualTo(ArchiveNeed.LATEST_COMMITS);
         assertThat(need(synchronous(1000).failoverTo("a"))).isEqualTo(ArchiveNeed.LATEST_COMMITS);
     }
 
     @Test
-    void otherwise_the_archive_may_have_anything() {
+    void any_other_winner_may_need_any_wal_from_the_archive() {
         Given copy = synchronous(1000);
         copy.copied = true;
         Upstream remote =

@@ -1,8 +1,8 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.QuorumWorld.ME;
-import static io.tamada.ha.policy.QuorumWorld.letters;
-import static io.tamada.ha.policy.QuorumWorld.members;
+import static io.tamada.ha.policy.QuorumModel.ME;
+import static io.tamada.ha.policy.QuorumModel.letters;
+import static io.tamada.ha.policy.QuorumModel.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.MemberName;
@@ -52,7 +52,7 @@ class QuorumPlannerTest {
                     then two connect, b is gone      | a:bcd q1, 2 of bcd| cd | 2 | 2 | ANY 2 (c,d)              | a:cd q0
                     stopped between two steps        | a:bcd q2, 1 of bc| bcd | 2 | 1 | ANY 1 (b,c,d)            |
                     """)
-    void worked_examples_go_step_by_step(
+    void the_example_transitions_take_the_expected_steps(
             String name,
             String from,
             String active,
@@ -74,10 +74,10 @@ class QuorumPlannerTest {
         assertThat(told).isEqualTo(second == null ? List.of(first) : List.of(first, second));
     }
 
-    private static QuorumWorld world(String text) {
+    private static QuorumModel world(String text) {
         var m = Pattern.compile("(\\w):(\\w*)\\s+q(\\d), (\\d) of ?(\\w*)\\s*").matcher(text);
         assertThat(m.matches()).as(text).isTrue();
-        return QuorumWorld.of(
+        return QuorumModel.of(
                 m.group(1),
                 Integer.parseInt(m.group(3)),
                 m.group(2),
@@ -101,16 +101,16 @@ class QuorumPlannerTest {
 
     /// Every state that can be reached with so many members, whatever comes and goes, whoever leads
     /// next, and wherever the way is cut short.
-    private static Set<QuorumWorld> reachable(int members) {
+    private static Set<QuorumModel> reachable(int members) {
         String others = "bcde".substring(0, members - 1);
-        Set<QuorumWorld> seen = new HashSet<>();
-        Deque<QuorumWorld> todo = new ArrayDeque<>();
-        QuorumWorld empty = QuorumWorld.of("", 0, "", 0, "");
+        Set<QuorumModel> seen = new HashSet<>();
+        Deque<QuorumModel> todo = new ArrayDeque<>();
+        QuorumModel empty = QuorumModel.of("", 0, "", 0, "");
         seen.add(empty);
         todo.add(empty);
         while (!todo.isEmpty()) {
-            QuorumWorld world = todo.poll();
-            for (QuorumWorld next : successors(world, others)) {
+            QuorumModel world = todo.poll();
+            for (QuorumModel next : successors(world, others)) {
                 if (seen.add(next)) {
                     assertThat(next.isSafe()).as("%s, reached from %s", next, world).isTrue();
                     todo.add(next);
@@ -120,8 +120,8 @@ class QuorumPlannerTest {
         return seen;
     }
 
-    private static Set<QuorumWorld> successors(QuorumWorld world, String others) {
-        Set<QuorumWorld> next = new HashSet<>();
+    private static Set<QuorumModel> successors(QuorumModel world, String others) {
+        Set<QuorumModel> next = new HashSet<>();
         for (Set<MemberName> active : subsets(others)) {
             Set<MemberName> listed = new TreeSet<>(active);
             listed.retainAll(world.names());
@@ -148,7 +148,7 @@ class QuorumPlannerTest {
 
     /// Another member was elected: it sets the names by what the key says, before it is promoted.
     /// The two change names, so that the primary is `a` again.
-    private static QuorumWorld promoted(QuorumWorld world, MemberName elected) {
+    private static QuorumModel promoted(QuorumModel world, MemberName elected) {
         if (!world.key().isActive()) {
             return world;
         }
@@ -160,7 +160,7 @@ class QuorumPlannerTest {
                         leader == null ? ME : swap(leader, elected),
                         swapped(world.key().standbys(), elected),
                         world.key().quorum());
-        return new QuorumWorld(key, names.number(), set);
+        return new QuorumModel(key, names.number(), set);
     }
 
     private static Set<MemberName> swapped(Set<MemberName> members, MemberName with) {
@@ -192,7 +192,7 @@ class QuorumPlannerTest {
     @Tag("slow")
     void every_reachable_state_is_safe_and_leads_to_the_target(int members) {
         String others = "bcde".substring(0, members - 1);
-        Set<QuorumWorld> states = reachable(members);
+        Set<QuorumModel> states = reachable(members);
         assertThat(states).hasSizeGreaterThan(members);
         for (Set<MemberName> active : subsets(others)) {
             for (int wanted = 1; wanted <= others.length(); wanted++) {
@@ -208,12 +208,12 @@ class QuorumPlannerTest {
     /// With members and settings that stay as they are: where all standbys confirm, the target is
     /// reached; while some don't, nothing is written to and fro.
     private static void assertAll(
-            Set<QuorumWorld> states, Set<MemberName> active, int wanted, Set<MemberName> late) {
-        Set<QuorumWorld> settled = new HashSet<>();
-        for (QuorumWorld from : states) {
+            Set<QuorumModel> states, Set<MemberName> active, int wanted, Set<MemberName> late) {
+        Set<QuorumModel> settled = new HashSet<>();
+        for (QuorumModel from : states) {
             List<SyncStep> way = new ArrayList<>();
-            List<QuorumWorld> visited = new ArrayList<>();
-            QuorumWorld world = from;
+            List<QuorumModel> visited = new ArrayList<>();
+            QuorumModel world = from;
             while (!settled.contains(world)) {
                 if (visited.size() == STEPS_MAX || visited.contains(world)) {
                     throw new AssertionError(
@@ -226,7 +226,7 @@ class QuorumPlannerTest {
                 confirmed.removeAll(late);
                 SyncStep step = world.next(active, confirmed, wanted, false);
                 way.add(step);
-                QuorumWorld next = world.after(step);
+                QuorumModel next = world.after(step);
                 if (next.equals(world)) {
                     if (late.isEmpty() && !world.isTarget(active, wanted)) {
                         throw new AssertionError(
@@ -245,18 +245,18 @@ class QuorumPlannerTest {
 
     @Test
     void quorum_mode_begins_with_the_key() {
-        assertThat(QuorumWorld.of("", 0, "", 0, "").next(members("bc"), Set.of(), 1, false))
+        assertThat(QuorumModel.of("", 0, "", 0, "").next(members("bc"), Set.of(), 1, false))
                 .isEqualTo(new SyncStep.WriteKey(SyncState.of(ME, Set.of(), 0)));
     }
 
     @Test
-    void names_that_nobody_answers_to_and_nobody_votes_for_are_dropped() {
-        assertThat(QuorumWorld.of("a", 0, "", 1, "bc").next(Set.of(), Set.of(), 1, false))
+    void names_that_are_neither_connected_nor_in_the_key_are_dropped() {
+        assertThat(QuorumModel.of("a", 0, "", 1, "bc").next(Set.of(), Set.of(), 1, false))
                 .isEqualTo(new SyncStep.SetNames(""));
     }
 
     @Test
-    void a_wildcard_that_nobody_answers_to_is_dropped() {
+    void a_wildcard_without_a_connected_standby_is_dropped() {
         SyncStep step =
                 new QuorumSteps(
                                 ME,
@@ -284,20 +284,20 @@ class QuorumPlannerTest {
 
     @Test
     void strict_mode_keeps_the_names_of_standbys_that_all_left() {
-        QuorumWorld world = QuorumWorld.of("a", 1, "bc", 1, "bc");
-        assertThat(world.next(Set.of(), Set.of(), 1, true)).isInstanceOf(SyncStep.Lacking.class);
+        QuorumModel world = QuorumModel.of("a", 1, "bc", 1, "bc");
+        assertThat(world.next(Set.of(), Set.of(), 1, true)).isInstanceOf(SyncStep.TooFewStandbys.class);
     }
 
     @Test
     void strict_mode_sets_the_number_that_the_key_promises() {
-        QuorumWorld world = QuorumWorld.of("a", 1, "bcd", 1, "bcd");
+        QuorumModel world = QuorumModel.of("a", 1, "bcd", 1, "bcd");
         assertThat(world.next(Set.of(), Set.of(), 1, true))
                 .isEqualTo(new SyncStep.SetNames("ANY 2 (b,c,d)"));
     }
 
     @Test
-    void strict_mode_without_any_standby_waits_for_a_name_that_nobody_has() {
-        QuorumWorld world = QuorumWorld.of("a", 0, "", 0, "");
+    void strict_mode_without_standbys_waits_for_the_placeholder_name() {
+        QuorumModel world = QuorumModel.of("a", 0, "", 0, "");
         assertThat(world.next(Set.of(), Set.of(), 1, true))
                 .isEqualTo(
                         new SyncStep.SetNames(

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class ReadFitnessTest {
 
     private static boolean serves(Given member) {
-        member.turn();
+        member.runCycle();
         Observation seen = member.observation();
         return !ReadFitness.isUnfit(seen, seen.memory());
     }
@@ -107,7 +107,7 @@ class ReadFitnessTest {
 
     /// Restarts the primary as a standby, from which these applications stream.
     private static Given demoted(Given primary, String... followers) {
-        primary.storeSilent().turn();
+        primary.storeSilent().runCycle();
         List<WalSender> senders =
                 Stream.of(followers).map(name -> Given.sender(name, "async", 1000)).toList();
         Lsn end = Lsn.of(1000);
@@ -127,7 +127,7 @@ class ReadFitnessTest {
 
     private static Given leading() {
         Given a = given().iLead().primary();
-        a.turn();
+        a.runCycle();
         return a;
     }
 
@@ -138,7 +138,7 @@ class ReadFitnessTest {
         assertThat(serves(demoted(leading(), "c"))).isTrue();
 
         Given alone = leading().without("b").without("c");
-        alone.turn();
+        alone.runCycle();
         assertThat(serves(demoted(alone))).isTrue();
 
         Given rebooted =

@@ -27,9 +27,9 @@ class RecoveryConflictRulesTest {
         return member;
     }
 
-    private static Turn twoSecondsLater(Given member) {
-        member.turn().never(Rule.END_CONFLICTS);
-        return member.later(Duration.ofSeconds(2)).turn();
+    private static CycleResult twoSecondsLater(Given member) {
+        member.runCycle().never(Rule.END_CONFLICTS);
+        return member.later(Duration.ofSeconds(2)).runCycle();
     }
 
     @Test
@@ -42,11 +42,11 @@ class RecoveryConflictRulesTest {
     }
 
     @Test
-    void a_refusal_is_tried_again_in_the_next_cycle() {
+    void a_failed_cancellation_is_retried_in_the_next_cycle() {
         Given member =
                 held().orderEnds(Rule.END_CONFLICTS, new OrderResult.Failed("no connection"));
         twoSecondsLater(member).holds(Rule.FOLLOWS);
-        member.turn().passes(Rule.END_CONFLICTS);
+        member.runCycle().passes(Rule.END_CONFLICTS);
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.control;
 import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.upstreamOf;
@@ -22,7 +22,7 @@ import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.MemberExtras;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.policy.state.StandbyState;
 import io.tamada.ha.policy.state.SteppingDown;
@@ -51,17 +51,17 @@ class RecoveryRulesTest {
 
     @Test
     void a_crashed_primary_with_the_lease_starts_again_on_its_timeline() {
-        Turn turn = crashedLeader().turn();
-        turn.begins(Rule.START_CRASHED_PRIMARY, new StartPrimary(START));
+        CycleResult cycle = crashedLeader().runCycle();
+        cycle.begins(Rule.START_CRASHED_PRIMARY, new StartPrimary(START));
     }
 
     @Test
     void a_primary_that_was_shut_down_by_others_starts_again() {
-        given().iLead().down(Given.shutDown()).turn().ends(Rule.START_CRASHED_PRIMARY);
+        given().iLead().down(Given.shutDown()).runCycle().ends(Rule.START_CRASHED_PRIMARY);
     }
 
     @Test
-    void data_marked_as_a_standbys_is_started_as_one_and_promoted_later() {
+    void data_with_a_standby_signal_is_started_as_a_standby_and_promoted_later() {
         given().iLead()
                 .postgres(
                         new LocalPostgres.Stopped(
@@ -70,29 +70,29 @@ class RecoveryRulesTest {
                                 true,
                                 false,
                                 null))
-                .turn()
+                .runCycle()
                 .begins(Rule.START_TO_PROMOTE, new StartStandby(Upstream.none(), false, START));
     }
 
     @Test
     void a_standby_that_won_the_lease_and_crashed_is_started_as_one() {
-        given().iLead().standbyDown().turn().ends(Rule.START_TO_PROMOTE);
+        given().iLead().standbyDown().runCycle().ends(Rule.START_TO_PROMOTE);
     }
 
     @Test
     void a_primary_on_an_old_timeline_is_not_started_as_one() {
-        crashedLeader().history(900).turn().ends(Rule.START_TO_PROMOTE);
+        crashedLeader().history(900).runCycle().ends(Rule.START_TO_PROMOTE);
     }
 
     @Test
-    void with_a_start_timeout_of_0_whoever_is_well_takes_over_at_once() {
-        Turn turn =
+    void with_a_start_timeout_of_0_a_healthy_member_takes_over_immediately() {
+        CycleResult cycle =
                 crashedLeader()
                         .config("primary_start_timeout", 0)
                         .peer("b", standbyAt(1000))
-                        .turn();
-        turn.goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_CRASHED, Rule.WAIT_FOR_SUCCESSOR);
-        assertThat(turn.memory().steppingDown()).isNotNull();
+                        .runCycle();
+        cycle.goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_CRASHED, Rule.WAIT_FOR_SUCCESSOR);
+        assertThat(cycle.memory().steppingDown()).isNotNull();
     }
 
     private static Given crashedPublisher() {
@@ -109,7 +109,7 @@ class RecoveryRulesTest {
         Given ahead = crashedPublisher();
         ahead.slotsAhead = List.of("feed");
         for (Given given : List.of(unknown, ahead)) {
-            given.turn()
+            given.runCycle()
                     .begins(
                             Rule.START_TO_PROMOTE,
                             new StartStandby(Upstream.none(), false, Duration.ofMinutes(5)))
@@ -118,30 +118,30 @@ class RecoveryRulesTest {
 
         Given waited = crashedPublisher();
         waited.slotsAhead = List.of();
-        waited.turn().goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_CRASHED, Rule.WAIT_FOR_SUCCESSOR);
+        waited.runCycle().goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_CRASHED, Rule.WAIT_FOR_SUCCESSOR);
     }
 
     @Test
     void a_crashed_primary_that_hands_over_runs_single_user_recovery_only_with_an_archive() {
         for (boolean archive : List.of(false, true)) {
-            Turn turn =
+            CycleResult cycle =
                     crashedLeader()
                             .data(
                                     new DataFacts(
                                             Set.of(), null, DataFacts.Interrupted.NOTHING, archive))
                             .config("primary_start_timeout", 0)
                             .peer("b", standbyAt(1000))
-                            .turn();
+                            .runCycle();
 
-            assertThat(turn.memory().start().crashRecoveryTried()).isEqualTo(!archive);
+            assertThat(cycle.memory().start().crashRecoveryTried()).isEqualTo(!archive);
         }
     }
 
     @Test
-    void with_a_start_timeout_of_0_and_nobody_else_it_is_started_and_promoted() {
+    void with_a_start_timeout_of_0_and_no_successor_the_server_is_started_and_promoted() {
         crashedLeader()
                 .config("primary_start_timeout", 0)
-                .turn()
+                .runCycle()
                 .begins(
                         Rule.START_TO_PROMOTE,
                         new StartStandby(Upstream.none(), false, Duration.ofMinutes(5)))
@@ -149,33 +149,33 @@ class RecoveryRulesTest {
     }
 
     @Test
-    void a_start_that_failed_gives_the_lease_away() {
-        Turn turn =
+    void a_failed_start_releases_the_lease() {
+        CycleResult cycle =
                 crashedLeader()
                         .ended(new StartPrimary(START), new TaskResult.Failed("no space", true))
-                        .turn();
-        turn.goes(Rule.RELEASE_CANNOT_START, Rule.READ_WAL_END, Rule.RECOVER_IN_SINGLE_USER_MODE);
-        assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
+                        .runCycle();
+        cycle.goes(Rule.RELEASE_CANNOT_START, Rule.READ_WAL_END, Rule.RECOVER_IN_SINGLE_USER_MODE);
+        assertThat(cycle.memory().rewind()).isEqualTo(new RewindState.Check());
     }
 
     @Test
-    void a_start_that_failed_is_not_repeated_at_once_whatever_wakes_us() {
+    void a_failed_start_is_not_retried_immediately_when_the_loop_is_woken() {
         Given soon = given().standbyDown();
         soon.remember(m -> m.startFailedNanos = soon.now - Duration.ofSeconds(1).toNanos());
-        soon.turn().goes(Rule.START_FAILED);
+        soon.runCycle().goes(Rule.START_FAILED);
         Given later = given().standbyDown();
         later.remember(m -> m.startFailedNanos = later.now - Duration.ofSeconds(2).toNanos());
-        later.turn().passes(Rule.START_STANDBY);
+        later.runCycle().passes(Rule.START_STANDBY);
         Given broken = given().standbyDown();
         broken.remember(m -> {
             m.startFailedNanos = broken.now - Duration.ofSeconds(9).toNanos();
             m.rewind = new RewindState.Failed("half-way");
         });
-        broken.turn().goes(Rule.START_FAILED);
+        broken.runCycle().goes(Rule.START_FAILED);
     }
 
     @Test
-    void a_server_that_is_gone_right_after_its_start_gives_the_lease_away() {
+    void a_server_that_exits_right_after_its_start_releases_the_lease() {
         crashedLeader()
                 .postgres(
                         new LocalPostgres.Stopped(
@@ -185,42 +185,42 @@ class RecoveryRulesTest {
                                 false,
                                 "bad parameter"))
                 .remember(m -> m.recovering = true)
-                .turn()
+                .runCycle()
                 .passes(Rule.RELEASE_CANNOT_START);
     }
 
     // ---- after stepping down
 
     @Test
-    void who_stepped_down_gives_the_lease_back_with_its_last_position() {
-        Turn turn =
+    void a_demoted_leader_releases_the_lease_with_its_last_position() {
+        CycleResult cycle =
                 given().iLead()
                         .steppingDown(
                                 SteppingDown.Why.SWITCHOVER, "b", Duration.ofSeconds(1), false)
                         .peer("b", standbyAt(1100))
                         .down(Given.shutDown())
-                        .turn();
-        turn.goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_STEPPING_DOWN, Rule.WAIT_FOR_SUCCESSOR);
-        assertThat(turn.coordinated(Rule.RELEASE_STEPPING_DOWN))
+                        .runCycle();
+        cycle.goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_STEPPING_DOWN, Rule.WAIT_FOR_SUCCESSOR);
+        assertThat(cycle.coordinated(Rule.RELEASE_STEPPING_DOWN))
                 .isEqualTo(new CoordinationStep.Release(Lsn.of(990)));
     }
 
     @Test
-    void who_stepped_down_waits_for_a_successor_for_a_moment_only() {
-        Turn turn =
+    void a_demoted_leader_waits_only_briefly_for_a_successor() {
+        CycleResult cycle =
                 given().leader(null)
                         .steppingDown(SteppingDown.Why.SWITCHOVER, "b", Duration.ofSeconds(3), true)
                         .down(Given.shutDown())
-                        .turn();
-        turn.begins(Rule.START_STANDBY, new StartStandby(Upstream.none(), false, START));
-        assertThat(turn.memory().steppingDown()).isNull();
+                        .runCycle();
+        cycle.begins(Rule.START_STANDBY, new StartStandby(Upstream.none(), false, START));
+        assertThat(cycle.memory().steppingDown()).isNull();
     }
 
     @Test
-    void who_stepped_down_follows_its_successor_at_once() {
+    void a_demoted_leader_follows_its_successor_immediately() {
         given().steppingDown(SteppingDown.Why.SWITCHOVER, "b", Duration.ofSeconds(1), true)
                 .down(Given.shutDown())
-                .turn()
+                .runCycle()
                 .goes(Rule.COMPARE_WITH_LEADER, Rule.START_STANDBY)
                 .begins(Rule.START_STANDBY, new StartStandby(upstreamOf("b"), false, START));
     }
@@ -230,7 +230,7 @@ class RecoveryRulesTest {
     @Test
     void a_stopped_standby_starts_once_it_is_known_not_to_have_diverged() {
         given().standbyDown()
-                .turn()
+                .runCycle()
                 .goes(Rule.COMPARE_WITH_LEADER, Rule.START_STANDBY)
                 .begins(Rule.START_STANDBY, new StartStandby(upstreamOf("b"), false, START));
     }
@@ -245,26 +245,26 @@ class RecoveryRulesTest {
                                 true,
                                 true,
                                 null))
-                .turn()
+                .runCycle()
                 .goes(Rule.START_STANDBY);
     }
 
     @Test
-    void with_nobody_to_follow_a_server_starts_as_a_standby_of_nobody() {
+    void without_a_leader_a_server_starts_as_a_standby_without_an_upstream() {
         given().leader(null)
                 .standbyDown()
-                .turn()
+                .runCycle()
                 .begins(Rule.START_STANDBY, new StartStandby(Upstream.none(), false, START));
     }
 
     @Test
-    void a_crashed_primary_that_does_not_lead_recovers_by_itself_first() {
-        Turn turn = given().down(ControlData.State.IN_PRODUCTION).turn();
-        turn.begins(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
-        assertThat(turn.memory().start().crashRecoveryTried()).isTrue();
-        given().down(ControlData.State.SHUTTING_DOWN).turn().ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
+    void a_crashed_primary_that_is_not_the_leader_runs_single_user_recovery_first() {
+        CycleResult cycle = given().down(ControlData.State.IN_PRODUCTION).runCycle();
+        cycle.begins(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
+        assertThat(cycle.memory().start().crashRecoveryTried()).isTrue();
+        given().down(ControlData.State.SHUTTING_DOWN).runCycle().ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
         given().down(ControlData.State.IN_CRASH_RECOVERY)
-                .turn()
+                .runCycle()
                 .ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
     }
 
@@ -296,20 +296,20 @@ class RecoveryRulesTest {
 
     @Test
     void a_crashed_primary_whose_wal_the_leader_has_replays_it_and_is_compared_then() {
-        Turn turn = crashedBeforeFailover(Lsn.of(512), false, 1).turn();
-        turn.begins(Rule.START_STANDBY, new StartStandby(Upstream.none(), false, START));
-        assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
+        CycleResult cycle = crashedBeforeFailover(Lsn.of(512), false, 1).runCycle();
+        cycle.begins(Rule.START_STANDBY, new StartStandby(Upstream.none(), false, START));
+        assertThat(cycle.memory().rewind()).isEqualTo(new RewindState.Check());
     }
 
     @Test
-    void a_crashed_primary_recovers_by_itself_if_it_could_diverge_or_leave_its_timeline() {
+    void single_user_recovery_runs_if_the_data_could_diverge_or_leave_its_timeline() {
         for (Given given :
                 List.of(
                         crashedBeforeFailover(Lsn.of(520), false, 1),
                         crashedBeforeFailover(null, false, 1),
                         crashedBeforeFailover(Lsn.of(512), true, 1),
                         crashedBeforeFailover(Lsn.of(512), false, 2))) {
-            given.turn().ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
+            given.runCycle().ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
         }
     }
 
@@ -317,7 +317,7 @@ class RecoveryRulesTest {
     void a_crashed_primary_waits_for_the_promotion_that_shows_the_fork_point() {
         crashedBeforeFailover(Lsn.of(512), false, 1)
                 .member("b", m -> m.role(MemberRole.REPLICA))
-                .turn()
+                .runCycle()
                 .holds(Rule.DIVERGENCE_UNKNOWN);
     }
 
@@ -325,18 +325,18 @@ class RecoveryRulesTest {
     void crash_recovery_is_tried_once_only() {
         given().down(ControlData.State.IN_PRODUCTION)
                 .remember(m -> m.crashRecoveryTried = true)
-                .turn()
+                .runCycle()
                 .ends(Rule.START_STANDBY);
     }
 
     @Test
-    void crash_recovery_is_of_use_only_where_rewind_is_or_nobody_leads() {
+    void single_user_recovery_runs_only_if_rewind_is_possible_or_there_is_no_leader() {
         Given noRewind = withoutRewind(given());
-        noRewind.down(ControlData.State.IN_PRODUCTION).turn().ends(Rule.START_STANDBY);
+        noRewind.down(ControlData.State.IN_PRODUCTION).runCycle().ends(Rule.START_STANDBY);
         Given leaderless = withoutRewind(given()).leader(null);
         leaderless
                 .down(ControlData.State.IN_PRODUCTION)
-                .turn()
+                .runCycle()
                 .ends(Rule.RECOVER_IN_SINGLE_USER_MODE);
     }
 
@@ -375,7 +375,7 @@ class RecoveryRulesTest {
         given().down(Given.shutDown())
                 .remember(m -> m.crashRecoveryTried = true)
                 .ended(new PostgresTask.CrashRecovery(), TaskResult.success())
-                .turn()
+                .runCycle()
                 .passes(Rule.COMPARE_WITH_LEADER);
     }
 
@@ -385,7 +385,7 @@ class RecoveryRulesTest {
                 .ended(
                         new StartStandby(upstreamOf("b"), false, START),
                         new TaskResult.Failed("no space", true))
-                .turn()
+                .runCycle()
                 .goes(Rule.START_FAILED)
                 .holdsFor(Duration.ofSeconds(2));
     }
@@ -399,7 +399,7 @@ class RecoveryRulesTest {
     @Test
     void diverged_data_is_rewound_before_it_starts() {
         diverged()
-                .turn()
+                .runCycle()
                 .goes(Rule.COMPARE_WITH_LEADER, Rule.REWIND)
                 .begins(Rule.REWIND, new PostgresTask.Rewind(upstreamOf("b")));
     }
@@ -408,25 +408,25 @@ class RecoveryRulesTest {
     void rewinding_waits_for_the_leaders_first_checkpoint() {
         diverged()
                 .member("b", m -> m.checkpointAfterPromote(false))
-                .turn()
+                .runCycle()
                 .goes(Rule.COMPARE_WITH_LEADER, Rule.WAIT_FOR_LEADER_CHECKPOINT);
     }
 
     @Test
     void a_voter_is_rewound_when_it_has_left_the_sync_key_or_after_ten_seconds() {
         Given voter = diverged().sync("b", "a,c", 1);
-        voter.turn().ends(Rule.WAIT_TO_LEAVE_SYNC_KEY);
-        voter.later(Duration.ofSeconds(10)).turn().ends(Rule.REWIND);
+        voter.runCycle().ends(Rule.WAIT_TO_LEAVE_SYNC_KEY);
+        voter.later(Duration.ofSeconds(10)).runCycle().ends(Rule.REWIND);
 
-        diverged().sync("b", "a", 0).turn().ends(Rule.WAIT_TO_LEAVE_SYNC_KEY);
-        diverged().sync("b", "c", 0).turn().ends(Rule.REWIND);
-        diverged().sync("b", "a,c", 1).without("c").turn().ends(Rule.REWIND);
+        diverged().sync("b", "a", 0).runCycle().ends(Rule.WAIT_TO_LEAVE_SYNC_KEY);
+        diverged().sync("b", "c", 0).runCycle().ends(Rule.REWIND);
+        diverged().sync("b", "a,c", 1).without("c").runCycle().ends(Rule.REWIND);
     }
 
     @Test
     void a_voter_waits_for_a_stopped_standby_whose_only_alarm_is_a_failed_callback() {
-        besideStoppedStandby(AlarmCode.CALLBACK_FAILED).turn().ends(Rule.WAIT_TO_LEAVE_SYNC_KEY);
-        besideStoppedStandby(AlarmCode.START_FAILED).turn().ends(Rule.REWIND);
+        besideStoppedStandby(AlarmCode.CALLBACK_FAILED).runCycle().ends(Rule.WAIT_TO_LEAVE_SYNC_KEY);
+        besideStoppedStandby(AlarmCode.START_FAILED).runCycle().ends(Rule.REWIND);
     }
 
     private Given besideStoppedStandby(AlarmCode code) {
@@ -443,37 +443,37 @@ class RecoveryRulesTest {
     void nothing_is_compared_with_a_leader_that_is_no_primary_yet() {
         diverged()
                 .member("b", m -> m.role(MemberRole.REPLICA))
-                .turn()
+                .runCycle()
                 .goes(Rule.DIVERGENCE_UNKNOWN);
     }
 
     @Test
-    void a_stopped_server_that_can_not_be_compared_yet_starts_and_follows_nobody() {
-        Turn turn =
+    void a_stopped_server_that_cannot_be_compared_yet_starts_without_an_upstream() {
+        CycleResult cycle =
                 given().down(Given.shutDown())
                         .compared(new Divergence.Undecided("no route"))
-                        .turn();
-        turn.goes(Rule.COMPARE_WITH_LEADER, Rule.START_STANDBY).because("no route");
-        assertThat(((PostgresTask.StartStandby) turn.begun(Rule.START_STANDBY)).upstream())
+                        .runCycle();
+        cycle.goes(Rule.COMPARE_WITH_LEADER, Rule.START_STANDBY).because("no route");
+        assertThat(((PostgresTask.StartStandby) cycle.begun(Rule.START_STANDBY)).upstream())
                 .isEqualTo(Upstream.none());
     }
 
     @Test
-    void diverged_data_that_can_not_be_rewound_is_copied_anew_where_that_is_allowed() {
+    void diverged_data_that_cannot_be_rewound_is_reinitialized_if_allowed() {
         Given g = withoutRewind(given());
         removing(g, false, true)
                 .down(Given.shutDown())
                 .compared(new Divergence.Diverged("beyond the fork"))
-                .turn()
+                .runCycle()
                 .begins(Rule.CLONE_DIVERGED, new PostgresTask.Reinitialize(upstreamOf("b"), false));
     }
 
     @Test
-    void diverged_data_that_can_neither_be_rewound_nor_removed_is_an_alarm() {
+    void diverged_data_that_can_be_neither_rewound_nor_removed_raises_an_alarm() {
         Given g = withoutRewind(given());
         g.down(Given.shutDown())
                 .compared(new Divergence.Diverged("beyond the fork"))
-                .turn()
+                .runCycle()
                 .ends(Rule.START_STANDBY)
                 .because("ALARM");
     }
@@ -496,7 +496,7 @@ class RecoveryRulesTest {
     }
 
     @Test
-    void why_postgresql_does_not_start_is_an_alarm() {
+    void a_failed_start_raises_an_alarm_with_its_cause() {
         String why = "could not access file \"postgis\": No such file or directory";
         Given broken = given().postgres(new LocalPostgres.Stopped(null, false, true, false, why));
         assertThat(alarm(broken, new RewindState.Unsuspected())).contains(why);
@@ -505,39 +505,39 @@ class RecoveryRulesTest {
 
     private static @Nullable String alarm(Given given, RewindState state) {
         Observation seen = given.rewind(state).observation();
-        return Problems.of(seen, seen.memory()).stream()
+        return LocalProblems.of(seen, seen.memory()).stream()
                 .map(Finding::text)
                 .findFirst()
                 .orElse(null);
     }
 
     @Test
-    void a_rewind_that_may_work_yet_is_tried_again() {
-        Turn turn =
+    void a_rewind_that_failed_temporarily_is_retried() {
+        CycleResult cycle =
                 diverged()
                         .rewind(new RewindState.Needed("beyond the fork", true))
                         .ended(
                                 new PostgresTask.Rewind(upstreamOf("b")),
                                 new TaskResult.Failed("leader gone", true))
-                        .turn();
-        turn.goes(Rule.START_FAILED);
-        turn.after().later(Duration.ofSeconds(2)).turn().ends(Rule.REWIND);
+                        .runCycle();
+        cycle.goes(Rule.START_FAILED);
+        cycle.after().later(Duration.ofSeconds(2)).runCycle().ends(Rule.REWIND);
     }
 
     @Test
     void a_refused_rewind_is_tried_again_after_a_growing_pause() {
         PostgresTask rewind = new PostgresTask.Rewind(upstreamOf("b"));
         Given member = diverged().rewind(new RewindState.Needed("beyond the fork", true));
-        member = member.ended(rewind, new TaskResult.Failed("no room", true)).turn().after();
+        member = member.ended(rewind, new TaskResult.Failed("no room", true)).runCycle().after();
         for (int seconds : List.of(4, 8, 16, 30, 30)) {
-            member = member.ended(rewind, new TaskResult.Failed("no room", true)).turn().after();
+            member = member.ended(rewind, new TaskResult.Failed("no room", true)).runCycle().after();
             member =
                     member.later(Duration.ofSeconds(seconds - 1))
-                            .turn()
+                            .runCycle()
                             .ends(Rule.REWIND_FAILED)
                             .because("no room")
                             .after();
-            member = member.later(Duration.ofSeconds(1)).turn().begins(Rule.REWIND, rewind).after();
+            member = member.later(Duration.ofSeconds(1)).runCycle().begins(Rule.REWIND, rewind).after();
         }
     }
 
@@ -549,11 +549,11 @@ class RecoveryRulesTest {
                         .down(Given.shutDown())
                         .rewind(new RewindState.Needed("two branches", false));
         for (int i = 0; i < 3; i++) {
-            member = member.ended(copy, new TaskResult.Failed("no room", true)).turn().after();
+            member = member.ended(copy, new TaskResult.Failed("no room", true)).runCycle().after();
         }
-        member = member.later(Duration.ofSeconds(7)).turn().ends(Rule.CLONE_FAILED).after();
+        member = member.later(Duration.ofSeconds(7)).runCycle().ends(Rule.CLONE_FAILED).after();
         member.request(new OperatorRequest.Reinitialize(false, false))
-                .turn()
+                .runCycle()
                 .ends(Rule.REINITIALIZE);
     }
 
@@ -562,9 +562,9 @@ class RecoveryRulesTest {
         PostgresTask earlier = new PostgresTask.Rewind(upstreamOf("c"));
         Given member = diverged().rewind(new RewindState.Needed("beyond the fork", true));
         for (int i = 0; i < 5; i++) {
-            member = member.ended(earlier, new TaskResult.Failed("no room", true)).turn().after();
+            member = member.ended(earlier, new TaskResult.Failed("no room", true)).runCycle().after();
         }
-        member.later(Duration.ofSeconds(2)).turn().ends(Rule.REWIND);
+        member.later(Duration.ofSeconds(2)).runCycle().ends(Rule.REWIND);
     }
 
     @Test
@@ -572,80 +572,80 @@ class RecoveryRulesTest {
         given().down(Given.shutDown())
                 .rewind(new RewindState.Needed("beyond the fork", true))
                 .ended(new PostgresTask.Rewind(upstreamOf("b")), TaskResult.success())
-                .turn()
+                .runCycle()
                 .goes(Rule.START_STANDBY);
     }
 
     @Test
-    void a_rewind_that_failed_for_good_is_followed_by_a_copy_where_that_is_allowed() {
+    void a_permanently_failed_rewind_is_followed_by_a_reinitialization_if_allowed() {
         Given failed = given().down(Given.shutDown()).rewind(new RewindState.Failed("no space"));
         removing(failed, true, false)
-                .turn()
+                .runCycle()
                 .begins(
                         Rule.CLONE_AFTER_REWIND_FAILED,
                         new PostgresTask.Reinitialize(upstreamOf("b"), false));
     }
 
     @Test
-    void a_rewind_that_failed_for_good_is_an_alarm_otherwise() {
+    void a_permanently_failed_rewind_raises_an_alarm_if_reinitialization_is_not_allowed() {
         given().down(Given.shutDown())
                 .rewind(new RewindState.Failed("no space"))
-                .turn()
+                .runCycle()
                 .goes(Rule.START_STANDBY)
                 .because("ALARM");
     }
 
     @Test
-    void a_stream_that_comes_ends_the_story_of_a_rewind() {
-        Turn turn = given().rewind(new RewindState.Rewound()).turn();
-        assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Unsuspected());
+    void the_rewind_state_is_reset_once_the_standby_streams() {
+        CycleResult cycle = given().rewind(new RewindState.Rewound()).runCycle();
+        assertThat(cycle.memory().rewind()).isEqualTo(new RewindState.Unsuspected());
     }
 
     @Test
-    void data_that_no_rewind_mends_is_neither_started_nor_rewound() {
+    void unrewindable_data_is_neither_started_nor_rewound() {
         given().down(Given.shutDown())
                 .compared(new Divergence.Diverged("two branches", false))
-                .turn()
+                .runCycle()
                 .goes(Rule.COMPARE_WITH_LEADER, Rule.DIVERGED_FOR_GOOD)
                 .because("ALARM");
     }
 
     @Test
-    void nor_is_it_started_when_nobody_leads() {
+    void unrewindable_data_is_not_started_without_a_leader() {
         given().nobodyLeads()
                 .down(Given.shutDown())
                 .rewind(new RewindState.Needed("two branches", false))
-                .turn()
+                .runCycle()
                 .goes(Rule.DIVERGED_FOR_GOOD)
                 .because("ALARM");
     }
 
     @Test
-    void data_that_no_rewind_mends_is_copied_anew_where_that_is_allowed() {
+    void unrewindable_data_is_reinitialized_if_allowed() {
         removing(given(), true, false)
                 .down(Given.shutDown())
                 .compared(new Divergence.Diverged("two branches", false))
-                .turn()
+                .runCycle()
                 .ends(Rule.CLONE_DIVERGED);
     }
 
     /// The data is still there, and so is what was found out about it.
     @Test
-    void a_copy_that_the_source_refuses_is_tried_again_in_another_turn() {
+    void a_refused_reinitialization_is_retried_in_a_later_cycle() {
         TaskResult refused = new TaskResult.Failed("no pg_hba.conf entry", true);
         removing(given(), true, false)
                 .down(Given.shutDown())
                 .rewind(new RewindState.Needed("two branches", false))
                 .ended(new PostgresTask.Reinitialize(upstreamOf("b"), false), refused)
-                .turn()
+                .runCycle()
                 .ends(Rule.CLONE_FAILED);
     }
 
     @Test
-    void data_that_no_rewind_mends_can_be_made_anew_on_request() {
+    void unrewindable_data_can_be_reinitialized_on_request() {
         given().rewind(new RewindState.Needed("two branches", false))
                 .request(new OperatorRequest.Reinitialize(false, false))
-                .turn()
+                .runCycle()
                 .ends(Rule.REINITIALIZE);
     }
 
@@ -659,16 +659,16 @@ class RecoveryRulesTest {
         given().standbyCluster()
                 .iLead()
                 .down(Given.shutDown())
-                .turn()
+                .runCycle()
                 .begins(Rule.START_STANDBY_LEADER, new StartStandby(REMOTE, true, START));
     }
 
     @Test
-    void the_leader_of_a_standby_cluster_that_crashed_as_a_primary_is_made_comparable_first() {
+    void a_standby_leader_that_crashed_as_a_primary_runs_crash_recovery_first() {
         given().standbyCluster()
                 .iLead()
                 .down(ControlData.State.IN_PRODUCTION)
-                .turn()
+                .runCycle()
                 .begins(Rule.RECOVER_IN_SINGLE_USER_MODE, new PostgresTask.CrashRecovery());
     }
 
@@ -677,7 +677,7 @@ class RecoveryRulesTest {
         given().standbyCluster()
                 .leader(null)
                 .standbyDown()
-                .turn()
+                .runCycle()
                 .begins(Rule.START_STANDBY, new StartStandby(REMOTE, false, START))
                 .because("upstream: the remote source");
     }
@@ -689,7 +689,7 @@ class RecoveryRulesTest {
                 .standbyCluster()
                 .down(Given.shutDown())
                 .compared(new Divergence.Diverged("beyond the fork"))
-                .turn()
+                .runCycle()
                 .ends(Rule.START_STANDBY)
                 .because("ALARM");
     }
@@ -698,29 +698,29 @@ class RecoveryRulesTest {
 
     @Test
     void in_pause_a_server_that_is_down_stays_down() {
-        given().paused().standbyDown().turn().goes(Rule.DOWN_IN_PAUSE);
+        given().paused().standbyDown().runCycle().goes(Rule.DOWN_IN_PAUSE);
     }
 
     @Test
-    void in_pause_a_server_that_was_stopped_to_be_copied_anew_starts() {
+    void in_pause_a_server_that_was_stopped_for_a_reinitialization_is_started() {
         given().paused()
                 .standbyDown()
                 .ended(new PostgresTask.Reinitialize(upstreamOf("b"), false), TaskResult.success())
-                .turn()
+                .runCycle()
                 .begins(Rule.START_STANDBY, new StartStandby(upstreamOf("b"), false, START));
     }
 
     @Test
-    void in_pause_a_leader_that_is_down_gives_the_lease_back() {
+    void in_pause_a_leader_whose_server_is_down_releases_the_lease() {
         given().paused()
                 .iLead()
                 .down(Given.shutDown())
-                .turn()
+                .runCycle()
                 .goes(Rule.RELEASE_DOWN_IN_PAUSE, Rule.DOWN_IN_PAUSE);
     }
 
     @Test
-    void in_pause_a_member_that_handed_over_comes_back() {
+    void in_pause_a_former_leader_is_started_again_after_a_switchover() {
         Given demoted =
                 given().paused()
                         .iLead()
@@ -728,36 +728,36 @@ class RecoveryRulesTest {
                         .rewind(new RewindState.Check())
                         .peer("b", standbyAt(1100))
                         .down(Given.shutDown());
-        Turn released = demoted.turn();
+        CycleResult released = demoted.runCycle();
         released.goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_STEPPING_DOWN, Rule.WAIT_FOR_SUCCESSOR);
-        released.after().leader("b").turn().ends(Rule.START_STANDBY);
+        released.after().leader("b").runCycle().ends(Rule.START_STANDBY);
     }
 
     @Test
-    void in_pause_a_member_that_handed_over_comes_back_when_nobody_takes_over_too() {
+    void in_pause_a_former_leader_is_started_again_even_if_nobody_takes_over() {
         given().paused()
                 .leader(null)
                 .steppingDown(SteppingDown.Why.SWITCHOVER, "b", Duration.ofSeconds(3), true)
                 .down(Given.shutDown())
-                .turn()
+                .runCycle()
                 .begins(Rule.START_STANDBY, new StartStandby(Upstream.none(), false, START));
     }
 
     @Test
-    void in_pause_the_lease_is_kept_from_a_candidate_that_lacks_something_after_a_bounded_gap() {
+    void in_pause_the_leader_keeps_the_lease_if_the_candidate_lacks_wal_after_the_maximum_gap() {
         given().paused()
                 .iLead()
                 .steppingDownWithin5s()
                 .later(Duration.ofSeconds(5))
                 .down(Given.shutDown())
                 .peer("b", standbyAt(999))
-                .turn()
+                .runCycle()
                 .ends(Rule.GO_ON_LEADING);
     }
 
     @Test
     void in_pause_a_start_that_failed_is_not_repeated_at_once() {
-        Turn failed =
+        CycleResult failed =
                 given().paused()
                         .remember(m -> m.startOwed = true)
                         .standbyDown()
@@ -765,10 +765,10 @@ class RecoveryRulesTest {
                         .ended(
                                 new StartStandby(upstreamOf("b"), false, START),
                                 new TaskResult.Failed("bad parameter", true))
-                        .turn();
+                        .runCycle();
         failed.holds(Rule.START_FAILED);
-        failed.after().turn().holds(Rule.START_FAILED);
-        failed.after().later(Duration.ofSeconds(2)).turn().ends(Rule.START_STANDBY);
+        failed.after().runCycle().holds(Rule.START_FAILED);
+        failed.after().later(Duration.ofSeconds(2)).runCycle().ends(Rule.START_STANDBY);
     }
 
     @Test
@@ -777,7 +777,7 @@ class RecoveryRulesTest {
                 .iLead()
                 .steppingDown(SteppingDown.Why.FAILED_POSTGRES, null, Duration.ZERO, false)
                 .down(Given.shutDown())
-                .turn()
+                .runCycle()
                 .goes(Rule.RELEASE_DOWN_IN_PAUSE, Rule.DOWN_IN_PAUSE);
     }
 
@@ -786,30 +786,30 @@ class RecoveryRulesTest {
         given().paused()
                 .standbyDown()
                 .rewind(new RewindState.Failed("no space"))
-                .turn()
+                .runCycle()
                 .goes(Rule.DOWN_IN_PAUSE);
     }
 
     @Test
     void the_end_of_a_pause_forgets_what_was_known_of_divergence() {
-        Turn turn =
+        CycleResult cycle =
                 given().remember(
                                 m -> {
                                     m.wasPaused = true;
                                     m.rewind = new RewindState.Failed("no space");
                                 })
-                        .turn();
-        assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Unsuspected());
-        assertThat(turn.memory().agent().wasPaused()).isFalse();
+                        .runCycle();
+        assertThat(cycle.memory().rewind()).isEqualTo(new RewindState.Unsuspected());
+        assertThat(cycle.memory().agent().wasPaused()).isFalse();
     }
 
     @Test
-    void a_position_is_remembered_from_turn_to_turn() {
-        Turn turn =
+    void the_position_is_remembered_between_cycles() {
+        CycleResult cycle =
                 given().remember(
                                 m -> m.wal = new StandbyState.WalProgress(Lsn.of(900), false, null))
-                        .turn();
-        assertThat(turn.memory().standby().wal())
+                        .runCycle();
+        assertThat(cycle.memory().standby().wal())
                 .isEqualTo(new StandbyState.WalProgress(Lsn.of(1000), true, given().now));
     }
 
@@ -821,7 +821,7 @@ class RecoveryRulesTest {
                     member.ended(
                                     new StartStandby(upstreamOf("b"), false, START),
                                     TaskResult.success())
-                            .turn()
+                            .runCycle()
                             .after()
                             .idle();
         }
@@ -830,11 +830,11 @@ class RecoveryRulesTest {
 
     @Test
     void a_server_that_keeps_crashing_is_started_less_and_less_often() {
-        crashedAfter(4).turn().ends(Rule.START_STANDBY);
-        crashedAfter(5).later(Duration.ofSeconds(3)).turn().holds(Rule.START_FAILED);
-        crashedAfter(5).later(Duration.ofSeconds(4)).turn().ends(Rule.START_STANDBY);
-        crashedAfter(7).later(Duration.ofSeconds(15)).turn().holds(Rule.START_FAILED);
-        crashedAfter(70).later(Duration.ofSeconds(30)).turn().ends(Rule.START_STANDBY);
+        crashedAfter(4).runCycle().ends(Rule.START_STANDBY);
+        crashedAfter(5).later(Duration.ofSeconds(3)).runCycle().holds(Rule.START_FAILED);
+        crashedAfter(5).later(Duration.ofSeconds(4)).runCycle().ends(Rule.START_STANDBY);
+        crashedAfter(7).later(Duration.ofSeconds(15)).runCycle().holds(Rule.START_FAILED);
+        crashedAfter(70).later(Duration.ofSeconds(30)).runCycle().ends(Rule.START_STANDBY);
     }
 
     @Test
@@ -842,19 +842,19 @@ class RecoveryRulesTest {
         crashedAfter(9)
                 .later(Duration.ofSeconds(10))
                 .postgres(Given.streaming(1, 1000, upstreamOf("b")))
-                .turn()
+                .runCycle()
                 .after()
                 .standbyDown()
-                .turn()
+                .runCycle()
                 .ends(Rule.START_STANDBY);
     }
 
     @Test
-    void a_leader_that_keeps_crashing_makes_way_instead_of_waiting() {
+    void a_leader_that_keeps_crashing_hands_over_instead_of_waiting() {
         crashedAfter(5)
                 .iLead()
-                .peer("b", Answers.standbyAt(1000))
-                .turn()
+                .peer("b", PeerAnswerBuilder.standbyAt(1000))
+                .runCycle()
                 .passes(Rule.RELEASE_CRASHED);
     }
 }

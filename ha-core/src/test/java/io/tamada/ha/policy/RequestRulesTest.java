@@ -37,9 +37,9 @@ class RequestRulesTest {
 
     private static final OperatorRequest RESTART = new OperatorRequest.Restart(RestartFilter.NONE);
 
-    private static void isRefused(Turn turn, Reason reason) {
-        turn.answers(Rule.REFUSE_REQUEST);
-        var answer = ((Decision.Answer) turn.last().decision()).outcome();
+    private static void isRefused(CycleResult cycle, Reason reason) {
+        cycle.answers(Rule.REFUSE_REQUEST);
+        var answer = ((Decision.Answer) cycle.last().decision()).outcome();
         assertThat(answer).isInstanceOf(OperatorRequest.Outcome.Refused.class);
         assertThat(((OperatorRequest.Outcome.Refused) answer).reason()).isEqualTo(reason);
     }
@@ -48,55 +48,55 @@ class RequestRulesTest {
 
     @Test
     void a_standby_is_restarted_on_request() {
-        Turn turn = given().request(RESTART).turn();
-        turn.begins(Rule.RESTART, new PostgresTask.Restart(null, Duration.ofMinutes(5)));
-        assertThat(((Decision.Begin) turn.last().decision()).request()).isEqualTo(1L);
+        CycleResult cycle = given().request(RESTART).runCycle();
+        cycle.begins(Rule.RESTART, new PostgresTask.Restart(null, Duration.ofMinutes(5)));
+        assertThat(((Decision.Begin) cycle.last().decision()).request()).isEqualTo(1L);
     }
 
     @Test
     void a_leader_is_restarted_on_request_and_in_pause_too() {
-        given().iLead().primary().request(RESTART).turn().ends(Rule.RESTART);
-        given().paused().iLead().primary().request(RESTART).turn().ends(Rule.RESTART);
+        given().iLead().primary().request(RESTART).runCycle().ends(Rule.RESTART);
+        given().paused().iLead().primary().request(RESTART).runCycle().ends(Rule.RESTART);
     }
 
     @Test
     void a_restart_has_the_configuration_that_arrives_in_the_same_cycle() {
-        given().notConfigured().request(RESTART).turn().passes(Rule.CONFIGURE).ends(Rule.RESTART);
+        given().notConfigured().request(RESTART).runCycle().passes(Rule.CONFIGURE).ends(Rule.RESTART);
     }
 
     @Test
-    void a_restart_may_have_its_own_limit() {
-        Turn turn =
+    void a_restart_may_have_its_own_timeout() {
+        CycleResult cycle =
                 given().request(
                                 new OperatorRequest.Restart(
                                         new RestartFilter(
                                                 null, null, false, Duration.ofSeconds(7))))
-                        .turn();
-        turn.begins(Rule.RESTART, new PostgresTask.Restart(null, Duration.ofSeconds(7)));
-        assertThat(turn.memory().start().timeout()).isEqualTo(Duration.ofSeconds(7));
+                        .runCycle();
+        cycle.begins(Rule.RESTART, new PostgresTask.Restart(null, Duration.ofSeconds(7)));
+        assertThat(cycle.memory().start().timeout()).isEqualTo(Duration.ofSeconds(7));
     }
 
     @Test
-    void where_a_crash_is_to_fail_over_at_once_a_restart_still_gets_its_time() {
+    void a_restart_is_given_time_to_complete_even_with_a_start_timeout_of_0() {
         given().iLead()
                 .primary()
                 .config("primary_start_timeout", 0)
                 .request(RESTART)
-                .turn()
+                .runCycle()
                 .begins(Rule.RESTART, new PostgresTask.Restart(null, Duration.ofMinutes(5)));
     }
 
     @Test
-    void the_limit_of_a_restart_holds_until_the_server_runs_again() {
+    void the_timeout_of_a_restart_applies_until_the_server_runs_again() {
         OperatorRequest quick =
                 new OperatorRequest.Restart(
                         new RestartFilter(null, null, false, Duration.ofSeconds(7)));
         for (Given member : List.of(given(), given().iLead().primary())) {
-            Turn begun = member.request(quick).turn();
+            CycleResult begun = member.request(quick).runCycle();
             PostgresTask restart = begun.begun(Rule.RESTART);
-            Turn stops = begun.after().answered().running(restart).turn();
+            CycleResult stops = begun.after().answered().running(restart).runCycle();
             assertThat(stops.memory().start().timeout()).isEqualTo(Duration.ofSeconds(7));
-            Turn runs = stops.after().ended(restart, TaskResult.success()).turn();
+            CycleResult runs = stops.after().ended(restart, TaskResult.success()).runCycle();
             assertThat(runs.memory().start().timeout()).isNull();
         }
     }
@@ -104,52 +104,52 @@ class RequestRulesTest {
     @Test
     void a_restart_whose_conditions_do_not_hold_is_refused() {
         isRefused(
-                given().request(restart(MemberRole.PRIMARY, null, false)).turn(),
+                given().request(restart(MemberRole.PRIMARY, null, false)).runCycle(),
                 Reason.CONDITIONS_NOT_MET);
-        isRefused(given().request(restart(null, "15.4", false)).turn(), Reason.CONDITIONS_NOT_MET);
-        isRefused(given().request(restart(null, null, true)).turn(), Reason.CONDITIONS_NOT_MET);
+        isRefused(given().request(restart(null, "15.4", false)).runCycle(), Reason.CONDITIONS_NOT_MET);
+        isRefused(given().request(restart(null, null, true)).runCycle(), Reason.CONDITIONS_NOT_MET);
     }
 
     @Test
     void a_server_that_does_not_answer_is_restarted_in_the_role_it_has() {
         Duration minute = Duration.ofMinutes(1);
-        given().starting(true, minute).request(RESTART).turn().ends(Rule.RESTART);
-        given().unresponsive(false, minute).request(RESTART).turn().ends(Rule.RESTART);
-        given().paused().standbyDown().request(RESTART).turn().ends(Rule.RESTART);
+        given().starting(true, minute).request(RESTART).runCycle().ends(Rule.RESTART);
+        given().unresponsive(false, minute).request(RESTART).runCycle().ends(Rule.RESTART);
+        given().paused().standbyDown().request(RESTART).runCycle().ends(Rule.RESTART);
         given().paused()
                 .leader(null)
                 .down(ControlData.State.SHUT_DOWN)
                 .request(RESTART)
-                .turn()
+                .runCycle()
                 .ends(Rule.RESTART);
     }
 
     @Test
     void no_restart_makes_a_second_primary() {
         isRefused(
-                given().paused().down(ControlData.State.SHUT_DOWN).request(RESTART).turn(),
+                given().paused().down(ControlData.State.SHUT_DOWN).request(RESTART).runCycle(),
                 Reason.NOT_READY);
         isRefused(
-                given().paused().starting(false, Duration.ofMinutes(1)).request(RESTART).turn(),
+                given().paused().starting(false, Duration.ofMinutes(1)).request(RESTART).runCycle(),
                 Reason.NOT_READY);
     }
 
     @Test
-    void what_can_not_be_restarted_says_why() {
-        isRefused(given().standbyDown().request(RESTART).turn(), Reason.NOT_READY);
-        isRefused(given().noData().request(RESTART).turn(), Reason.NOT_READY);
+    void a_refused_restart_reports_the_reason() {
+        isRefused(given().standbyDown().request(RESTART).runCycle(), Reason.NOT_READY);
+        isRefused(given().noData().request(RESTART).runCycle(), Reason.NOT_READY);
         isRefused(
-                given().paused().standbyDown().request(restart(null, null, true)).turn(),
+                given().paused().standbyDown().request(restart(null, null, true)).runCycle(),
                 Reason.NOT_READY);
     }
 
     @Test
     void a_restart_whose_conditions_hold_is_done() {
-        given().request(restart(MemberRole.REPLICA, "15.5", false)).turn().ends(Rule.RESTART);
+        given().request(restart(MemberRole.REPLICA, "15.5", false)).runCycle().ends(Rule.RESTART);
         given().iLead()
                 .primary()
                 .request(restart(MemberRole.PRIMARY, "16", false))
-                .turn()
+                .runCycle()
                 .ends(Rule.RESTART);
         given().standbyCluster()
                 .iLead()
@@ -162,21 +162,21 @@ class RequestRulesTest {
                                         new StandbyCluster(
                                                 "far", 5432, null, List.of(), null, null, null)),
                                 "streaming"))
-                .turn()
+                .runCycle()
                 .ends(Rule.RESTART);
     }
 
     @Test
-    void what_is_no_version_is_refused_and_breaks_nothing() {
+    void an_invalid_version_is_refused() {
         isRefused(
-                given().request(restart(null, "fifteen", false)).turn(), Reason.CONDITIONS_NOT_MET);
+                given().request(restart(null, "fifteen", false)).runCycle(), Reason.CONDITIONS_NOT_MET);
         isRefused(
-                given().request(restart(null, "99999999999", false)).turn(),
+                given().request(restart(null, "99999999999", false)).runCycle(),
                 Reason.CONDITIONS_NOT_MET);
     }
 
     @Test
-    void versions_are_numbers_as_the_server_counts_them() {
+    void versions_are_converted_to_server_version_numbers() {
         assertThat(RequestRules.versionNumber("15.4")).isEqualTo(150_004);
         assertThat(RequestRules.versionNumber("16")).isEqualTo(160_000);
         assertThat(RequestRules.versionNumber("9.6.24")).isEqualTo(90_624);
@@ -186,21 +186,21 @@ class RequestRulesTest {
     }
 
     @Test
-    void a_synchronous_standby_gives_its_duty_back_before_it_restarts() {
+    void a_synchronous_standby_is_removed_from_the_sync_key_before_it_restarts() {
         Given onDuty = given().config("synchronous_mode", true).sync("b", "a", 0).request(RESTART);
-        Turn turn = onDuty.turn();
-        turn.goes(Rule.GIVES_BACK_SYNC_DUTY);
-        turn.after().sync("b", "c", 0).turn().ends(Rule.RESTART);
+        CycleResult cycle = onDuty.runCycle();
+        cycle.goes(Rule.GIVES_BACK_SYNC_DUTY);
+        cycle.after().sync("b", "c", 0).runCycle().ends(Rule.RESTART);
     }
 
     @Test
-    void a_synchronous_standby_that_nobody_relieves_restarts_all_the_same() {
+    void a_synchronous_standby_restarts_even_if_the_leader_does_not_remove_it() {
         given().config("synchronous_mode", true)
                 .sync("b", "a", 0)
                 .request(RESTART)
                 .remember(m ->
                         m.syncDutyReleasedAtNanos = given().now - Duration.ofSeconds(20).toNanos())
-                .turn()
+                .runCycle()
                 .ends(Rule.RESTART)
                 .because("still a synchronous standby");
     }
@@ -219,26 +219,26 @@ class RequestRulesTest {
 
     /// In strict mode with two members nobody else can take the duty over.
     @Test
-    void a_scheduled_restart_that_waits_to_be_relieved_is_not_dropped_meanwhile() {
-        Turn turn =
+    void a_scheduled_restart_is_kept_while_it_waits_for_removal_from_the_sync_key() {
+        CycleResult cycle =
                 scheduledOnDuty(Duration.ofSeconds(16))
                         .remember(m ->
                                 m.syncDutyReleasedAtNanos =
                                         given().now - Duration.ofSeconds(16).toNanos())
-                        .turn();
-        turn.goes(Rule.GIVES_BACK_SYNC_DUTY);
-        turn.after().later(Duration.ofSeconds(4)).turn().ends(Rule.RESTART);
+                        .runCycle();
+        cycle.goes(Rule.GIVES_BACK_SYNC_DUTY);
+        cycle.after().later(Duration.ofSeconds(4)).runCycle().ends(Rule.RESTART);
     }
 
     @Test
-    void a_standby_that_is_not_restarted_after_all_takes_its_synchronous_duty_again() {
-        Turn asked = scheduledOnDuty(Duration.ZERO).turn();
+    void a_standby_may_be_synchronous_again_if_its_restart_is_abandoned() {
+        CycleResult asked = scheduledOnDuty(Duration.ZERO).runCycle();
         asked.goes(Rule.GIVES_BACK_SYNC_DUTY);
         assertThat(asked.memory().requests().syncDutyReleasedAtNanos()).isNotNull();
-        Turn cancelled = asked.after().request(new OperatorRequest.CancelScheduledRestart()).turn();
+        CycleResult cancelled = asked.after().request(new OperatorRequest.CancelScheduledRestart()).runCycle();
         cancelled.answers(Rule.ACCEPT_REQUEST);
-        Turn turn = cancelled.after().answered().turn();
-        assertThat(turn.memory().requests().syncDutyReleasedAtNanos()).isNull();
+        CycleResult cycle = cancelled.after().answered().runCycle();
+        assertThat(cycle.memory().requests().syncDutyReleasedAtNanos()).isNull();
     }
 
     private static final OperatorRequest TOMORROW =
@@ -246,9 +246,9 @@ class RequestRulesTest {
 
     @Test
     void a_restart_is_scheduled() {
-        Turn turn = given().request(TOMORROW).turn();
-        turn.answers(Rule.ACCEPT_REQUEST);
-        assertThat(turn.memory().requests().scheduledRestart())
+        CycleResult cycle = given().request(TOMORROW).runCycle();
+        cycle.answers(Rule.ACCEPT_REQUEST);
+        assertThat(cycle.memory().requests().scheduledRestart())
                 .isEqualTo(
                         new ScheduledRestart(
                                 RestartFilter.NONE, WALL.plusSeconds(86_400), POSTMASTER_START));
@@ -257,20 +257,20 @@ class RequestRulesTest {
     @Test
     void one_restart_can_be_scheduled_and_none_in_pause() {
         isRefused(
-                scheduled(WALL.plusSeconds(60)).request(TOMORROW).turn(), Reason.ALREADY_SCHEDULED);
-        isRefused(given().paused().request(TOMORROW).turn(), Reason.PAUSED);
+                scheduled(WALL.plusSeconds(60)).request(TOMORROW).runCycle(), Reason.ALREADY_SCHEDULED);
+        isRefused(given().paused().request(TOMORROW).runCycle(), Reason.PAUSED);
     }
 
     @Test
     void a_scheduled_restart_can_be_cancelled() {
-        Turn turn =
+        CycleResult cycle =
                 scheduled(WALL.plusSeconds(60))
                         .request(new OperatorRequest.CancelScheduledRestart())
-                        .turn();
-        turn.answers(Rule.ACCEPT_REQUEST);
-        assertThat(turn.memory().requests().scheduledRestart()).isNull();
+                        .runCycle();
+        cycle.answers(Rule.ACCEPT_REQUEST);
+        assertThat(cycle.memory().requests().scheduledRestart()).isNull();
         isRefused(
-                given().request(new OperatorRequest.CancelScheduledRestart()).turn(),
+                given().request(new OperatorRequest.CancelScheduledRestart()).runCycle(),
                 Reason.NOTHING_SCHEDULED);
     }
 
@@ -279,47 +279,47 @@ class RequestRulesTest {
         ScheduledRestart published =
                 new ScheduledRestart(RestartFilter.NONE, WALL.plusSeconds(60), POSTMASTER_START);
         Given restarted = given().member("a", m -> m.scheduledRestart(published));
-        assertThat(restarted.turn().memory().requests().scheduledRestart())
+        assertThat(restarted.runCycle().memory().requests().scheduledRestart())
                 .as("what was cancelled stays cancelled")
                 .isNull();
         restarted.remember(m -> m.lastHealthy = null);
-        assertThat(restarted.turn().memory().requests().scheduledRestart()).isEqualTo(published);
+        assertThat(restarted.runCycle().memory().requests().scheduledRestart()).isEqualTo(published);
     }
 
     @Test
-    void a_scheduled_restart_waits_for_its_time_to_the_moment() {
-        scheduled(WALL.plusSeconds(4)).turn().goes(Rule.FOLLOWS).holdsFor(Duration.ofSeconds(4));
+    void a_scheduled_restart_waits_exactly_until_its_time() {
+        scheduled(WALL.plusSeconds(4)).runCycle().goes(Rule.FOLLOWS).holdsFor(Duration.ofSeconds(4));
     }
 
     @Test
     void a_scheduled_restart_is_done_when_it_is_due_and_then_forgotten() {
-        Turn turn = scheduled(WALL).turn();
-        turn.ends(Rule.RESTART);
-        assertThat(turn.memory().requests().scheduledRestart()).isNull();
+        CycleResult cycle = scheduled(WALL).runCycle();
+        cycle.ends(Rule.RESTART);
+        assertThat(cycle.memory().requests().scheduledRestart()).isNull();
     }
 
     @Test
-    void a_scheduled_restart_whose_time_is_long_over_is_dropped() {
-        Turn turn = scheduled(WALL.minusSeconds(16)).turn();
-        turn.goes(Rule.FOLLOWS).because("too far in the past");
-        assertThat(turn.memory().requests().scheduledRestart()).isNull();
+    void a_scheduled_restart_that_is_long_overdue_is_dropped() {
+        CycleResult cycle = scheduled(WALL.minusSeconds(16)).runCycle();
+        cycle.goes(Rule.FOLLOWS).because("too far in the past");
+        assertThat(cycle.memory().requests().scheduledRestart()).isNull();
     }
 
     @Test
     void a_scheduled_restart_is_dropped_when_the_server_was_restarted_meanwhile() {
-        Turn turn =
+        CycleResult cycle =
                 given().remember(m ->
                                 m.scheduledRestart =
                                         new ScheduledRestart(
                                                 RestartFilter.NONE, WALL, Instant.EPOCH))
-                        .turn();
-        turn.goes(Rule.FOLLOWS).because("restarted in the meantime");
-        assertThat(turn.memory().requests().scheduledRestart()).isNull();
+                        .runCycle();
+        cycle.goes(Rule.FOLLOWS).because("restarted in the meantime");
+        assertThat(cycle.memory().requests().scheduledRestart()).isNull();
     }
 
     @Test
     void a_scheduled_restart_whose_conditions_do_not_hold_any_more_is_dropped() {
-        Turn turn =
+        CycleResult cycle =
                 given().remember(m ->
                                 m.scheduledRestart =
                                         new ScheduledRestart(
@@ -327,16 +327,16 @@ class RequestRulesTest {
                                                         MemberRole.PRIMARY, null, false, null),
                                                 WALL,
                                                 POSTMASTER_START))
-                        .turn();
-        turn.goes(Rule.FOLLOWS);
-        assertThat(turn.memory().requests().scheduledRestart()).isNull();
+                        .runCycle();
+        cycle.goes(Rule.FOLLOWS);
+        assertThat(cycle.memory().requests().scheduledRestart()).isNull();
     }
 
     @Test
     void in_pause_a_scheduled_restart_is_kept() {
-        Turn turn = scheduled(WALL.minusSeconds(60)).paused().turn();
-        turn.goes(Rule.FOLLOWS);
-        assertThat(turn.memory().requests().scheduledRestart()).isNotNull();
+        CycleResult cycle = scheduled(WALL.minusSeconds(60)).paused().runCycle();
+        cycle.goes(Rule.FOLLOWS);
+        assertThat(cycle.memory().requests().scheduledRestart()).isNotNull();
     }
 
     // ---- reinitialize
@@ -346,60 +346,60 @@ class RequestRulesTest {
     }
 
     @Test
-    void a_member_is_made_anew_on_request_and_in_pause_too() {
+    void a_member_is_reinitialized_on_request_even_in_pause() {
         given().request(reinitialize(false))
-                .turn()
+                .runCycle()
                 .begins(Rule.REINITIALIZE, new PostgresTask.Reinitialize(upstreamOf("b"), false));
-        given().paused().request(reinitialize(false)).turn().ends(Rule.REINITIALIZE);
-        given().standbyDown().request(reinitialize(false)).turn().ends(Rule.REINITIALIZE);
+        given().paused().request(reinitialize(false)).runCycle().ends(Rule.REINITIALIZE);
+        given().standbyDown().request(reinitialize(false)).runCycle().ends(Rule.REINITIALIZE);
     }
 
     @Test
-    void a_member_is_made_anew_from_the_leader_where_that_is_asked_for() {
+    void a_member_is_reinitialized_from_the_leader_if_requested() {
         Given tagged = given().member("c", m -> m.tags(new Tags(Map.of("clonefrom", true))));
         tagged.request(reinitialize(true))
-                .turn()
+                .runCycle()
                 .begins(Rule.REINITIALIZE, new PostgresTask.Reinitialize(upstreamOf("b"), true));
         given().member("c", m -> m.tags(new Tags(Map.of("clonefrom", true))))
                 .request(reinitialize(false))
-                .turn()
+                .runCycle()
                 .begins(Rule.REINITIALIZE, new PostgresTask.Reinitialize(upstreamOf("c"), false));
     }
 
     @Test
-    void a_synchronous_standby_gives_its_duty_back_before_it_is_made_anew() {
+    void a_synchronous_standby_is_removed_from_the_sync_key_before_a_reinitialization() {
         Given onDuty =
                 given().config("synchronous_mode", true)
                         .sync("b", "a", 0)
                         .request(reinitialize(false));
-        onDuty.turn().goes(Rule.GIVES_BACK_SYNC_DUTY);
+        onDuty.runCycle().goes(Rule.GIVES_BACK_SYNC_DUTY);
         given().config("synchronous_mode", true)
                 .sync("b", "c", 0)
                 .request(reinitialize(false))
-                .turn()
+                .runCycle()
                 .ends(Rule.REINITIALIZE);
     }
 
     @Test
-    void a_leader_is_not_made_anew() {
-        isRefused(given().iLead().primary().request(reinitialize(false)).turn(), Reason.IS_LEADER);
+    void a_leader_is_not_reinitialized() {
+        isRefused(given().iLead().primary().request(reinitialize(false)).runCycle(), Reason.IS_LEADER);
         isRefused(
                 given().leader("a")
                         .deniesLease(Rule.LEASE_REGAINED)
                         .request(reinitialize(false))
-                        .turn(),
+                        .runCycle(),
                 Reason.IS_LEADER);
     }
 
     @Test
     void a_standby_cluster_without_a_leader_replaces_only_unusable_data_from_its_source() {
-        Turn turn =
+        CycleResult cycle =
                 leaderlessSite()
                         .data(new DataFacts(Set.of(), null, DataFacts.Interrupted.REWIND))
-                        .turn()
+                        .runCycle()
                         .ends(Rule.REINITIALIZE);
 
-        assertThat(turn.last().decision())
+        assertThat(cycle.last().decision())
                 .matches(decision ->
                         decision
                                 instanceof
@@ -407,7 +407,7 @@ class RequestRulesTest {
                                         _,
                                         PostgresTask.Reinitialize(Upstream.Remote _, _),
                                         _));
-        isRefused(leaderlessSite().turn(), Reason.NO_LEADER);
+        isRefused(leaderlessSite().runCycle(), Reason.NO_LEADER);
     }
 
     private static Given leaderlessSite() {
@@ -415,8 +415,8 @@ class RequestRulesTest {
     }
 
     @Test
-    void without_a_leader_nothing_is_made_anew() {
-        isRefused(given().leader(null).request(reinitialize(false)).turn(), Reason.NO_LEADER);
-        isRefused(given().without("b").request(reinitialize(false)).turn(), Reason.NO_LEADER);
+    void no_member_is_reinitialized_without_a_leader() {
+        isRefused(given().leader(null).request(reinitialize(false)).runCycle(), Reason.NO_LEADER);
+        isRefused(given().without("b").request(reinitialize(false)).runCycle(), Reason.NO_LEADER);
     }
 }

@@ -21,27 +21,27 @@ class RestartTurnRulesTest {
 
     /// This member has published its claim.
     private static Given claimed(Given given) {
-        Turn first = given.turn().ends(Rule.FOLLOWS);
+        CycleResult first = given.runCycle().ends(Rule.FOLLOWS);
         assertThat(first.memory().requests().restartTurn()).isNotNull();
         return claiming(first.after(), "a");
     }
 
     @Test
-    void it_restarts_when_it_reads_its_own_claim_and_no_other() {
-        claimed(logicalSlot()).turn().ends(Rule.COPY_LOGICAL_SLOTS);
+    void a_standby_restarts_when_it_reads_its_own_claim_and_no_other() {
+        claimed(logicalSlot()).runCycle().ends(Rule.COPY_LOGICAL_SLOTS);
     }
 
     @Test
-    void it_claims_nothing_while_another_standby_does() {
-        Turn turn = claiming(logicalSlot(), "c").turn().because("c restarts first");
+    void a_standby_claims_no_restart_while_another_standby_has_a_claim() {
+        CycleResult cycle = claiming(logicalSlot(), "c").runCycle().because("c restarts first");
 
-        assertThat(turn.memory().requests().restartTurn()).isNull();
+        assertThat(cycle.memory().requests().restartTurn()).isNull();
     }
 
     @Test
     void of_two_claims_that_of_the_later_name_is_withdrawn() {
-        Turn earlier = claiming(claimed(logicalSlot()), "c").turn().ends(Rule.FOLLOWS);
-        Turn later = claiming(claimed(logicalSlot()), "0").turn().ends(Rule.FOLLOWS);
+        CycleResult earlier = claiming(claimed(logicalSlot()), "c").runCycle().ends(Rule.FOLLOWS);
+        CycleResult later = claiming(claimed(logicalSlot()), "0").runCycle().ends(Rule.FOLLOWS);
 
         assertThat(earlier.memory().requests().restartTurn()).isNotNull();
         assertThat(later.memory().requests().restartTurn()).isNull();
@@ -49,28 +49,28 @@ class RestartTurnRulesTest {
 
     @Test
     void a_synchronous_standby_first_leaves_the_synchronous_set() {
-        Turn waits =
+        CycleResult waits =
                 claimed(logicalSlot().config("synchronous_mode", true).sync("b", "a", 0))
-                        .turn()
+                        .runCycle()
                         .ends(Rule.GIVES_BACK_SYNC_DUTY);
 
-        waits.after().sync("b", "c", 0).turn().ends(Rule.COPY_LOGICAL_SLOTS);
+        waits.after().sync("b", "c", 0).runCycle().ends(Rule.COPY_LOGICAL_SLOTS);
     }
 
     @Test
-    void it_stays_out_of_the_set_while_a_later_claim_is_withdrawn() {
-        Turn turn = claiming(leavingTheSet(), "c").turn().because("c restarts first");
+    void a_standby_stays_out_of_the_synchronous_set_while_a_later_claim_is_withdrawn() {
+        CycleResult cycle = claiming(leavingTheSet(), "c").runCycle().because("c restarts first");
 
-        assertThat(turn.memory().requests().syncDutyReleasedAtNanos()).isNotNull();
+        assertThat(cycle.memory().requests().syncDutyReleasedAtNanos()).isNotNull();
     }
 
     @Test
-    void it_returns_to_the_set_if_another_standby_does_restart_first() {
-        Turn earlier = claiming(leavingTheSet(), "0").turn().because("0 restarts first");
-        Turn requested =
+    void a_standby_returns_to_the_synchronous_set_if_another_restarts_first() {
+        CycleResult earlier = claiming(leavingTheSet(), "0").runCycle().because("0 restarts first");
+        CycleResult requested =
                 leavingTheSet()
                         .member("c", m -> m.state(PostgresState.RESTARTING.text()))
-                        .turn()
+                        .runCycle()
                         .because("c restarts first");
 
         assertThat(earlier.memory().requests().syncDutyReleasedAtNanos()).isNull();
@@ -79,46 +79,46 @@ class RestartTurnRulesTest {
 
     private static Given leavingTheSet() {
         return claimed(logicalSlot().config("synchronous_mode", true).sync("b", "a", 0))
-                .turn()
+                .runCycle()
                 .ends(Rule.GIVES_BACK_SYNC_DUTY)
                 .after();
     }
 
     @Test
-    void a_leader_that_keeps_it_in_the_set_delays_the_restart_only_for_a_while() {
+    void a_leader_that_keeps_the_standby_synchronous_delays_the_restart_only_briefly() {
         Given waiting = claimed(logicalSlot().config("synchronous_mode", true).sync("b", "a", 0));
         for (int second = 0; second < 20; second++) {
             waiting =
-                    waiting.turn()
+                    waiting.runCycle()
                             .ends(Rule.GIVES_BACK_SYNC_DUTY)
                             .after()
                             .later(Duration.ofSeconds(1));
         }
 
-        waiting.turn().ends(Rule.COPY_LOGICAL_SLOTS);
+        waiting.runCycle().ends(Rule.COPY_LOGICAL_SLOTS);
     }
 
     @Test
-    void a_copy_that_would_fail_takes_no_turn() {
-        Turn turn =
+    void a_slot_copy_that_would_fail_claims_no_restart() {
+        CycleResult cycle =
                 logicalSlot()
                         .orderEnds(Rule.CHECK_LOGICAL_SLOTS, new OrderResult.Failed("denied"))
-                        .turn()
+                        .runCycle()
                         .because("denied");
 
-        assertThat(turn.memory().requests().restartTurn()).isNull();
-        turn.after().turn().never(Rule.CHECK_LOGICAL_SLOTS);
+        assertThat(cycle.memory().requests().restartTurn()).isNull();
+        cycle.after().runCycle().never(Rule.CHECK_LOGICAL_SLOTS);
     }
 
     @Test
     void a_claim_that_is_no_longer_needed_ends() {
-        Turn turn =
+        CycleResult cycle =
                 claimed(logicalSlot())
                         .config("slots", Map.of())
                         .later(Duration.ofSeconds(6))
-                        .turn();
+                        .runCycle();
 
-        assertThat(turn.memory().requests().restartTurn()).isNull();
+        assertThat(cycle.memory().requests().restartTurn()).isNull();
     }
 
     @Test
@@ -127,6 +127,6 @@ class RestartTurnRulesTest {
                 given().tag("replicatefrom", "c")
                         .orderEnds(Rule.FOLLOW, new OrderResult.NeedsRestart("old version"));
 
-        claimed(moves).turn().ends(Rule.FOLLOW_BY_RESTART);
+        claimed(moves).runCycle().ends(Rule.FOLLOW_BY_RESTART);
     }
 }

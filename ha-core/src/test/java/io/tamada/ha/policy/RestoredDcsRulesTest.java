@@ -1,7 +1,7 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.Answers.primaryAt;
-import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.primaryAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +19,7 @@ import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.model.internal.MemberExtras;
-import io.tamada.ha.policy.questions.election.Origins;
+import io.tamada.ha.policy.questions.election.TimelineOrigins;
 import io.tamada.ha.port.Divergence;
 import io.tamada.ha.port.PostgresTask;
 import java.time.Duration;
@@ -54,21 +54,21 @@ class RestoredDcsRulesTest {
     }
 
     @Test
-    void a_standby_is_not_promoted_on_a_key_that_it_found() {
-        findsItsKey().turn().begins(Rule.RELEASE_FOR_ELECTION, PostgresTask.Stop.class);
+    void a_standby_is_not_promoted_under_a_leader_key_that_it_did_not_win() {
+        findsItsKey().runCycle().begins(Rule.RELEASE_FOR_ELECTION, PostgresTask.Stop.class);
         findsItsKey()
                 .standbyDown()
-                .turn()
+                .runCycle()
                 .passes(Rule.RELEASE_FOR_ELECTION)
                 .ends(Rule.START_STANDBY);
     }
 
     @Test
     void a_standby_that_released_a_key_starts_at_once_for_the_election() {
-        Turn stopping = findsItsKey().turn();
+        CycleResult stopping = findsItsKey().runCycle();
         stopping.after()
                 .standbyDown()
-                .turn()
+                .runCycle()
                 .passes(Rule.RELEASE_STEPPING_DOWN)
                 .ends(Rule.START_STANDBY);
     }
@@ -78,32 +78,32 @@ class RestoredDcsRulesTest {
         findsItsKey()
                 .down(ControlData.State.IN_PRODUCTION)
                 .peer("b", standbyAt(2000).timeline(2))
-                .turn()
+                .runCycle()
                 .passes(Rule.SUPERSEDED)
                 .never(Rule.START_CRASHED_PRIMARY);
         findsItsKey()
                 .down(ControlData.State.IN_PRODUCTION)
                 .member("c", m -> m.state(PostgresState.STOPPED).extra(stoppedOn(2)))
-                .turn()
+                .runCycle()
                 .passes(Rule.SUPERSEDED);
     }
 
     @Test
-    void a_crashed_primary_starts_when_the_peers_have_had_their_time() {
+    void a_crashed_primary_starts_after_the_wait_for_its_peers() {
         Given primary =
                 findsItsKey().down(ControlData.State.IN_PRODUCTION).peer("b", standbyAt(1000));
 
-        primary.turn().holds(Rule.WAIT_FOR_LIVE_PEERS);
-        primary.later(Duration.ofSeconds(6)).turn().ends(Rule.START_CRASHED_PRIMARY);
+        primary.runCycle().holds(Rule.WAIT_FOR_LIVE_PEERS);
+        primary.later(Duration.ofSeconds(6)).runCycle().ends(Rule.START_CRASHED_PRIMARY);
     }
 
     @Test
     void a_running_primary_keeps_its_key_unless_it_is_superseded() {
-        findsItsKey().primary().turn().ends(Rule.LEADS);
+        findsItsKey().primary().runCycle().ends(Rule.LEADS);
         findsItsKey()
                 .primary()
                 .peer("b", primaryAt(2000).timeline(2))
-                .turn()
+                .runCycle()
                 .begins(Rule.SUPERSEDED, PostgresTask.Stop.class);
     }
 
@@ -113,20 +113,20 @@ class RestoredDcsRulesTest {
 
         candidate
                 .member("c", m -> m.state(PostgresState.STOPPED).extra(stoppedOn(2)))
-                .turn()
+                .runCycle()
                 .holds(Rule.WAIT_FOR_LIVE_PEERS);
-        candidate.peer("c", standbyAt(2000).timeline(2)).turn().holds(Rule.NOT_THE_HEALTHIEST);
+        candidate.peer("c", standbyAt(2000).timeline(2)).runCycle().holds(Rule.NOT_THE_HEALTHIEST);
     }
 
     @Test
-    void a_standby_ahead_of_the_dcs_needs_to_hear_every_member() {
-        aheadOfTheDcs().peer("c", standbyAt(400)).turn().holds(Rule.DCS_OUTDATED).because("[b]");
+    void a_standby_ahead_of_the_dcs_needs_the_position_of_every_member() {
+        aheadOfTheDcs().peer("c", standbyAt(400)).runCycle().holds(Rule.DCS_OUTDATED).because("[b]");
         aheadOfTheDcs()
                 .peer("c", standbyAt(400))
                 .peer("b", standbyAt(900).timeline(2))
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
-        aheadOfTheDcs().failoverTo("a").turn().passes(Rule.WIN_RACE);
+        aheadOfTheDcs().failoverTo("a").runCycle().passes(Rule.WIN_RACE);
     }
 
     private static final String SECOND = "2@0/1F4#7";
@@ -149,32 +149,32 @@ class RestoredDcsRulesTest {
     }
 
     @Test
-    void the_member_that_wrote_the_timeline_under_the_lease_needs_nobody() {
-        wroteTheTimeline().origin(SECOND, true).turn().passes(Rule.WIN_RACE);
-        wroteTheTimeline().turn().holds(Rule.DCS_OUTDATED);
+    void the_member_that_wrote_the_timeline_under_the_lease_waits_for_nobody() {
+        wroteTheTimeline().origin(SECOND, true).runCycle().passes(Rule.WIN_RACE);
+        wroteTheTimeline().runCycle().holds(Rule.DCS_OUTDATED);
     }
 
     /// Its agent reads the keys of a successor on timeline 3, and then the DCS is restored.
     private static Given hasSeenASuccessor(Given formerLeader) {
         ClusterView restored = formerLeader.view;
-        formerLeader.leader("b").sync("b", "c", 0).history(500, 1000).optime(2000).turn();
+        formerLeader.leader("b").sync("b", "c", 0).history(500, 1000).optime(2000).runCycle();
         return formerLeader.store(_ -> restored.toBuilder());
     }
 
     @Test
-    void a_former_leader_that_has_seen_a_successor_needs_to_hear_every_member() {
+    void a_former_leader_that_has_seen_a_successor_needs_the_position_of_every_member() {
         Given candidate = hasSeenASuccessor(wroteTheTimeline().origin(SECOND, true));
-        candidate.turn();
+        candidate.runCycle();
 
-        candidate.later(Duration.ofMinutes(5)).turn().holds(Rule.DCS_OUTDATED);
-        candidate.failoverTo("a").turn().passes(Rule.WIN_RACE);
+        candidate.later(Duration.ofMinutes(5)).runCycle().holds(Rule.DCS_OUTDATED);
+        candidate.failoverTo("a").runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
     void a_former_primary_that_has_seen_a_successor_does_not_start_on_its_restored_key() {
         Given stopped = findsItsKey().down(ControlData.State.IN_PRODUCTION);
 
-        hasSeenASuccessor(stopped).turn().passes(Rule.SUPERSEDED).ends(Rule.START_STANDBY);
+        hasSeenASuccessor(stopped).runCycle().passes(Rule.SUPERSEDED).ends(Rule.START_STANDBY);
     }
 
     @Test
@@ -182,12 +182,12 @@ class RestoredDcsRulesTest {
         wroteTheTimeline()
                 .peer("b", standbyAt(400))
                 .peer("c", standbyAt(900))
-                .turn()
+                .runCycle()
                 .holds(Rule.TWO_BRANCHES);
         wroteTheTimeline()
                 .origin(SECOND, true)
                 .peer("c", standbyAt(900))
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
     }
 
@@ -196,12 +196,12 @@ class RestoredDcsRulesTest {
         wroteTheTimeline()
                 .remember(m -> m.record = ClusterRecord.NONE)
                 .origin(SECOND, false)
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_SYNCHRONOUS);
         wroteTheTimeline()
                 .origin(SECOND, false)
                 .leader("c")
-                .turn()
+                .runCycle()
                 .holds(Rule.UNAUTHORIZED_TIMELINE_KEPT);
     }
 
@@ -210,19 +210,19 @@ class RestoredDcsRulesTest {
         wroteTheTimeline()
                 .origin("1@0/0", true)
                 .primary(2, 1000)
-                .turn()
+                .runCycle()
                 .passes(Rule.FENCE_UNAUTHORIZED_PRIMARY);
         wroteTheTimeline()
                 .origin("1@0/0", true)
                 .primary(2, 1000)
                 .paused()
-                .turn()
+                .runCycle()
                 .passes(Rule.RETAKE_LEASE);
         wroteTheTimeline()
                 .origin("1@0/0", true)
                 .primary(2, 1000)
                 .optime(0)
-                .turn()
+                .runCycle()
                 .passes(Rule.RETAKE_LEASE);
     }
 
@@ -232,10 +232,10 @@ class RestoredDcsRulesTest {
                 wroteTheTimeline()
                         .origin("1@0/0", true)
                         .running(new PostgresTask.Rewind(Upstream.none()));
-        assertThat(Origins.toStore(a.primary(2, 1000).observation()))
+        assertThat(TimelineOrigins.toStore(a.primary(2, 1000).observation()))
                 .extracting(TimelineOrigin::authorized)
                 .isEqualTo(false);
-        assertThat(Origins.isUnauthorized(a.down(Given.shutDown()).observation())).isFalse();
+        assertThat(TimelineOrigins.isUnauthorized(a.down(Given.shutDown()).observation())).isFalse();
     }
 
     @Test
@@ -243,20 +243,20 @@ class RestoredDcsRulesTest {
         aheadOfTheDcs()
                 .history(500)
                 .postgres(Given.standby(4, 1000, Upstream.none(), null))
-                .turn()
+                .runCycle()
                 .holds(Rule.NOT_SYNCHRONOUS);
     }
 
     @Test
-    void a_sync_key_that_has_gone_back_with_the_position_is_not_believed() {
+    void a_sync_key_from_a_restored_dcs_is_ignored() {
         Given standby = given().config("synchronous_mode", true).sync("b", "c", 0);
-        standby.turn();
+        standby.runCycle();
 
         standby.sync("b", "a", 0)
                 .optime(900)
                 .nobodyLeads()
                 .peer("c", standbyAt(1000))
-                .turn()
+                .runCycle()
                 .holds(Rule.DCS_OUTDATED);
     }
 
@@ -277,7 +277,7 @@ class RestoredDcsRulesTest {
         given().settings(_ -> removing)
                 .down(Given.control(ControlData.State.SHUT_DOWN, 2))
                 .compared(new Divergence.Diverged("later"))
-                .turn()
+                .runCycle()
                 .holds(Rule.NEWER_TIMELINE_KEPT)
                 .because("ALARM: the data is on a later timeline");
     }
@@ -294,7 +294,7 @@ class RestoredDcsRulesTest {
                         .store(v -> v.sync(SyncState.of(Given.B, Set.of(Given.C), 0)))
                         .down(Given.shutDown());
 
-        upgraded.turn()
+        upgraded.runCycle()
                 .goes(
                         Rule.DELETE_LEFTOVER_KEY,
                         Rule.DELETE_LEFTOVER_KEY,
@@ -310,17 +310,17 @@ class RestoredDcsRulesTest {
         given().iLead()
                 .primary()
                 .initialization(new Initialization.Absent())
-                .turn()
+                .runCycle()
                 .never(Rule.DELETE_LEFTOVER_KEY)
                 .passes(Rule.CLAIM_CLUSTER);
     }
 
     @Test
-    void a_member_that_still_replays_its_own_wal_has_not_been_heard() {
+    void a_member_that_still_replays_its_local_wal_is_waited_for() {
         aheadOfTheDcs()
                 .peer("c", standbyAt(400))
                 .peer("b", standbyAt(900).timeline(2).replaying())
-                .turn()
+                .runCycle()
                 .holds(Rule.DCS_OUTDATED)
                 .because("[b]");
     }
@@ -328,18 +328,18 @@ class RestoredDcsRulesTest {
     @Test
     void a_member_that_responds_without_data_is_waited_for_only_two_ttls() {
         Given candidate = aheadOfTheDcs().peer("c", standbyAt(400)).peerWithoutData("b");
-        candidate.turn().holds(Rule.DCS_OUTDATED).because("[b]");
-        candidate.later(Duration.ofMinutes(1)).turn().passes(Rule.WIN_RACE);
+        candidate.runCycle().holds(Rule.DCS_OUTDATED).because("[b]");
+        candidate.later(Duration.ofMinutes(1)).runCycle().passes(Rule.WIN_RACE);
     }
 
     /// The key may come from the backup, and on Kubernetes it never expires.
     @Test
-    void a_key_without_data_does_not_stand_for_its_member() {
+    void a_member_key_that_shows_no_data_does_not_replace_a_response() {
         aheadOfTheDcs()
                 .peer("c", standbyAt(400))
                 .member("b", m -> m.role(MemberRole.UNINITIALIZED).state(PostgresState.STOPPED))
                 .later(Duration.ofMinutes(1))
-                .turn()
+                .runCycle()
                 .holds(Rule.DCS_OUTDATED);
     }
 }

@@ -28,8 +28,8 @@ class RoutineWorkRulesTest {
         return given().config("postgresql", Map.of("use_slots", true));
     }
 
-    private static SlotPlan plan(Turn turn) {
-        return ((PostgresOrder.SyncSlots) turn.ordered(Rule.SYNC_SLOTS)).plan();
+    private static SlotPlan plan(CycleResult cycle) {
+        return ((PostgresOrder.SyncSlots) cycle.ordered(Rule.SYNC_SLOTS)).plan();
     }
 
     private static LocalPostgres.Server serverWith(String slot) {
@@ -38,37 +38,37 @@ class RoutineWorkRulesTest {
 
     @Test
     void a_reload_is_applied_without_the_dcs() {
-        given().storeSilent().notConfigured().turn().goes(Rule.CONFIGURE, Rule.STORE_SILENT);
-        given().iLead().primary().storeSilent().notConfigured().turn().passes(Rule.CONFIGURE);
+        given().storeSilent().notConfigured().runCycle().goes(Rule.CONFIGURE, Rule.STORE_SILENT);
+        given().iLead().primary().storeSilent().notConfigured().runCycle().passes(Rule.CONFIGURE);
     }
 
     @Test
-    void it_does_not_delay_a_demotion() {
+    void routine_work_does_not_delay_a_demotion() {
         given().iLeadFor(Duration.ofSeconds(8))
                 .primary()
                 .storeSilent()
                 .notConfigured()
-                .turn()
+                .runCycle()
                 .never(Rule.CONFIGURE);
     }
 
     @Test
     void without_a_leader_configuration_and_slots_are_maintained() {
-        Turn turn =
+        CycleResult cycle =
                 withSlots()
                         .config("slots", Map.of("backup", Map.of("type", "physical")))
                         .nobodyLeads()
                         .watchdogUnhealthy()
                         .later(LATER)
                         .notConfigured()
-                        .turn();
+                        .runCycle();
 
-        assertThat(plan(turn.passes(Rule.CONFIGURE)).wanted()).containsKey("backup");
+        assertThat(plan(cycle.passes(Rule.CONFIGURE)).wanted()).containsKey("backup");
     }
 
     @Test
-    void a_standby_advances_its_slots_to_the_positions_in_the_request_and_creates_none() {
-        Turn turn =
+    void a_standby_advances_its_slots_to_the_positions_in_a_failsafe_request_and_creates_none() {
+        CycleResult cycle =
                 withSlots()
                         .config("slots", Map.of("backup", Map.of("type", "physical")))
                         .postgres(
@@ -83,10 +83,10 @@ class RoutineWorkRulesTest {
                                         null))
                         .storeSilent()
                         .promised("b", Duration.ZERO, Map.of("backup", Lsn.of(900)))
-                        .turn();
+                        .runCycle();
 
-        assertThat(plan(turn).keepUnknown()).isTrue();
-        assertThat(plan(turn).wanted())
+        assertThat(plan(cycle).keepUnknown()).isTrue();
+        assertThat(plan(cycle).wanted())
                 .containsOnlyKeys("backup")
                 .extractingByKey("backup")
                 .extracting(SlotPlan.Wanted::position)
@@ -94,8 +94,8 @@ class RoutineWorkRulesTest {
     }
 
     @Test
-    void the_primary_advances_the_slot_of_a_cascading_standby_to_its_answer() {
-        Turn turn =
+    void the_primary_advances_the_slot_of_a_cascading_standby_to_its_reported_position() {
+        CycleResult cycle =
                 withSlots()
                         .config("failsafe_mode", true)
                         .iLead()
@@ -107,10 +107,10 @@ class RoutineWorkRulesTest {
                         .storeSilent()
                         .consents("b")
                         .consents("c", Lsn.of(800))
-                        .turn()
+                        .runCycle()
                         .holds(Rule.LEADS_BY_CONSENT);
 
-        assertThat(plan(turn).wanted())
+        assertThat(plan(cycle).wanted())
                 .extractingByKey("c")
                 .extracting(SlotPlan.Wanted::position)
                 .isEqualTo(Lsn.of(800));
@@ -118,10 +118,10 @@ class RoutineWorkRulesTest {
 
     @Test
     void a_member_of_a_standby_cluster_that_can_not_lead_follows_the_remote_source() {
-        Turn turn =
-                given().standbyCluster().nobodyLeads().tag("nofailover", true).later(LATER).turn();
+        CycleResult cycle =
+                given().standbyCluster().nobodyLeads().tag("nofailover", true).later(LATER).runCycle();
 
-        assertThat(((PostgresOrder.Follow) turn.ordered(Rule.FOLLOW)).upstream())
+        assertThat(((PostgresOrder.Follow) cycle.ordered(Rule.FOLLOW)).upstream())
                 .isInstanceOf(Upstream.Remote.class);
     }
 
@@ -133,10 +133,10 @@ class RoutineWorkRulesTest {
                         Objects.requireNonNull(leader.observation().settings().standbyCluster()));
         leader.postgres(Given.standby(1, 1000, remote, null))
                 .compared(new Divergence.Diverged("forked"));
-        leader.turn().never(Rule.COMPARE_WITH_LEADER);
-        leader.turn().never(Rule.COMPARE_WITH_LEADER);
+        leader.runCycle().never(Rule.COMPARE_WITH_LEADER);
+        leader.runCycle().never(Rule.COMPARE_WITH_LEADER);
 
-        leader.later(LATER).turn().ends(Rule.REWIND);
+        leader.later(LATER).runCycle().ends(Rule.REWIND);
     }
 
     private static Given receiver(Given leader, @Nullable String state) {
@@ -149,8 +149,8 @@ class RoutineWorkRulesTest {
     /// A standby leader that has diverged from its source, and receives no WAL.
     private static Given starvedStandbyLeader() {
         Given leader = given().standbyCluster().iLead().compared(new Divergence.Diverged("forked"));
-        receiver(leader, null).turn();
-        leader.turn();
+        receiver(leader, null).runCycle();
+        leader.runCycle();
         return leader;
     }
 
@@ -158,16 +158,16 @@ class RoutineWorkRulesTest {
     void streams_that_end_at_once_do_not_postpone_the_comparison() {
         Given leader = starvedStandbyLeader();
 
-        receiver(leader.later(LATER), "streaming").turn().never(Rule.COMPARE_WITH_LEADER);
-        receiver(leader, null).turn().ends(Rule.REWIND);
+        receiver(leader.later(LATER), "streaming").runCycle().never(Rule.COMPARE_WITH_LEADER);
+        receiver(leader, null).runCycle().ends(Rule.REWIND);
     }
 
     @Test
-    void neither_do_streams_that_send_the_same_segment_over_a_slow_link() {
+    void streams_that_resend_one_segment_over_a_slow_link_do_not_postpone_the_comparison() {
         Given leader = starvedStandbyLeader();
 
-        receiver(leader, "streaming").turn();
-        leader.later(LATER).turn().never(Rule.COMPARE_WITH_LEADER);
-        receiver(leader, null).turn().ends(Rule.REWIND);
+        receiver(leader, "streaming").runCycle();
+        leader.later(LATER).runCycle().never(Rule.COMPARE_WITH_LEADER);
+        receiver(leader, null).runCycle().ends(Rule.REWIND);
     }
 }

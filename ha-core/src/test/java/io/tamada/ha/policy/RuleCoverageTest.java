@@ -40,7 +40,7 @@ class RuleCoverageTest {
     }
 
     @Test
-    void the_list_of_exceptions_holds_none_that_is_hit() throws Exception {
+    void no_rule_in_the_list_of_exceptions_is_hit_by_a_test() throws Exception {
         for (Class<?> test : tests()) {
             run(test);
         }

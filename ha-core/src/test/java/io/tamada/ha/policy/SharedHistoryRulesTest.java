@@ -55,7 +55,7 @@ class SharedHistoryRulesTest {
     }
 
     private static Upstream startsFrom(Given member) {
-        return ((PostgresTask.StartStandby) member.turn().begun(Rule.START_STANDBY)).upstream();
+        return ((PostgresTask.StartStandby) member.runCycle().begun(Rule.START_STANDBY)).upstream();
     }
 
     private static Given backup(Given member) {
@@ -79,40 +79,40 @@ class SharedHistoryRulesTest {
     @MethodSource("unrepaired")
     void a_diverged_standby_is_detached_and_stays_so(RewindState state) {
         for (Given member : List.of(afterFailover(), afterFailover().paused())) {
-            Turn turn =
+            CycleResult cycle =
                     member.rewind(state)
                             .postgres(Given.standby(1, 1000, upstreamOf("b"), null))
-                            .turn();
-            assertThat(turn.ordered(Rule.FOLLOW)).isEqualTo(DETACH);
+                            .runCycle();
+            assertThat(cycle.ordered(Rule.FOLLOW)).isEqualTo(DETACH);
             member.postgres(Given.standby(1, 1000, Upstream.none(), null))
-                    .turn()
+                    .runCycle()
                     .goes(Rule.DIVERGED_FOR_GOOD);
         }
     }
 
     @ParameterizedTest
     @MethodSource("unrepaired")
-    void it_follows_a_later_primary_that_has_its_wal(RewindState state) {
-        Turn turn =
+    void a_diverged_standby_follows_a_later_primary_that_has_its_wal(RewindState state) {
+        CycleResult cycle =
                 afterFailover()
                         .rewind(state)
                         .postgres(Given.standby(1, 1000, Upstream.none(), null))
                         .history(1000)
-                        .turn();
+                        .runCycle();
 
-        assertThat(turn.passes(Rule.COMPARE_WITH_LEADER).ordered(Rule.FOLLOW))
+        assertThat(cycle.passes(Rule.COMPARE_WITH_LEADER).ordered(Rule.FOLLOW))
                 .isEqualTo(new PostgresOrder.Follow(upstreamOf("b"), false));
     }
 
     @Test
-    void a_rewind_that_changed_nothing_proves_nothing() {
+    void a_rewind_that_changed_nothing_does_not_clear_the_divergence() {
         assertThat(startsFrom(afterFailover().rewind(new RewindState.Rewound()).standbyDown()))
                 .isEqualTo(Upstream.none());
     }
 
     @Test
     void a_backup_of_an_earlier_timeline_is_compared_but_not_repaired_before_its_start() {
-        backup(given()).turn().goes(Rule.START_STANDBY);
+        backup(given()).runCycle().goes(Rule.START_STANDBY);
         assertThat(startsFrom(backup(afterFailover()))).isEqualTo(upstreamOf("b"));
         assertThat(
                         startsFrom(
@@ -125,24 +125,24 @@ class SharedHistoryRulesTest {
     void a_standby_that_is_ahead_of_the_winner_waits_for_the_promotion() {
         given().leader("c")
                 .member("c", m -> m.timeline(Timeline.FIRST).position(Lsn.of(999)))
-                .turn()
+                .runCycle()
                 .goes(Rule.DIVERGENCE_UNKNOWN);
     }
 
     @Test
-    void a_stream_from_a_lost_host_proves_nothing() {
-        Turn turn =
+    void a_stream_from_a_failed_host_does_not_replace_the_comparison() {
+        CycleResult cycle =
                 afterFailover()
                         .postgres(Given.streaming(1, 1000, upstreamOf("c")))
                         .compared(DIVERGED)
-                        .turn();
+                        .runCycle();
 
-        assertThat(turn.ordered(Rule.FOLLOW)).isEqualTo(DETACH);
+        assertThat(cycle.ordered(Rule.FOLLOW)).isEqualTo(DETACH);
     }
 
     @Test
-    void neither_does_a_stream_from_the_leader_on_a_timeline_that_it_has_left() {
-        Turn turn =
+    void a_stream_on_a_timeline_that_the_leader_has_left_does_not_replace_the_comparison() {
+        CycleResult cycle =
                 afterFailover()
                         .member(
                                 "b",
@@ -159,14 +159,14 @@ class SharedHistoryRulesTest {
                                         Lineage.parse("1@0/0"),
                                         1))
                         .compared(DIVERGED)
-                        .turn();
+                        .runCycle();
 
-        assertThat(turn.ordered(Rule.FOLLOW)).isEqualTo(DETACH);
+        assertThat(cycle.ordered(Rule.FOLLOW)).isEqualTo(DETACH);
     }
 
     @Test
-    void a_server_that_is_still_starting_is_held_back_too() {
-        afterFailover().startingFrom(upstreamOf("c")).compared(DIVERGED).turn().never(Rule.FOLLOW);
+    void a_starting_server_does_not_connect_before_the_comparison_either() {
+        afterFailover().startingFrom(upstreamOf("c")).compared(DIVERGED).runCycle().never(Rule.FOLLOW);
     }
 
     @Test
@@ -180,7 +180,7 @@ class SharedHistoryRulesTest {
                         "on",
                         history,
                         true);
-        LongFunction<Turn> standbyAt =
+        LongFunction<CycleResult> standbyAt =
                 end ->
                         given().config("synchronous_mode", true)
                                 .iLead()
@@ -193,7 +193,7 @@ class SharedHistoryRulesTest {
                                                 m.replicationState(null)
                                                         .timeline(Timeline.FIRST)
                                                         .position(Lsn.of(end)))
-                                .turn();
+                                .runCycle();
 
         standbyAt.apply(900).passes(Rule.SYNC_NAMES);
         standbyAt.apply(901).never(Rule.SYNC_NAMES);

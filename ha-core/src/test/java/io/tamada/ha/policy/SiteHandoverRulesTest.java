@@ -37,11 +37,11 @@ class SiteHandoverRulesTest {
 
     @Test
     void the_primary_stops_only_after_it_has_recorded_the_handover() {
-        Turn turn =
-                given().standbyCluster().iLead().primary().refuses(Rule.BEGIN_SITE_HANDOVER).turn();
+        CycleResult cycle =
+                given().standbyCluster().iLead().primary().refuses(Rule.BEGIN_SITE_HANDOVER).runCycle();
 
-        turn.never(Rule.DEMOTE_CLUSTER);
-        assertThat(handoverFrom(turn.wrote(Rule.BEGIN_SITE_HANDOVER))).isEqualTo("a");
+        cycle.never(Rule.DEMOTE_CLUSTER);
+        assertThat(handoverFrom(cycle.wrote(Rule.BEGIN_SITE_HANDOVER))).isEqualTo("a");
     }
 
     @Test
@@ -49,40 +49,40 @@ class SiteHandoverRulesTest {
         given().config("standby_cluster", Map.of("restore_command", "fetch"))
                 .iLead()
                 .primary()
-                .turn()
+                .runCycle()
                 .goes(Rule.DEMOTE_CLUSTER);
     }
 
     @Test
-    void it_ends_when_the_other_site_has_the_wal() {
-        Turn turn = demoted("a").compared(new Divergence.None()).turn();
+    void the_handover_ends_when_the_other_site_has_the_wal() {
+        CycleResult cycle = demoted("a").compared(new Divergence.None()).runCycle();
 
-        assertThat(handoverFrom(turn.wrote(Rule.END_SITE_HANDOVER))).isEqualTo("null");
+        assertThat(handoverFrom(cycle.wrote(Rule.END_SITE_HANDOVER))).isEqualTo("null");
     }
 
     @Test
-    void it_stays_open_with_an_alarm_while_that_is_unknown() {
+    void the_handover_stays_open_with_an_alarm_while_the_other_site_may_lack_wal() {
         Given unknown = demoted("a").compared(new Divergence.Undecided("unreachable"));
 
-        unknown.turn().never(Rule.END_SITE_HANDOVER);
+        unknown.runCycle().never(Rule.END_SITE_HANDOVER);
         assertThat(SiteHandover.problem(unknown.observation())).isNotNull();
     }
 
     @Test
-    void only_the_former_primary_can_end_it() {
-        demoted("b").compared(new Divergence.None()).turn().never(Rule.END_SITE_HANDOVER);
+    void only_the_former_primary_can_end_the_handover() {
+        demoted("b").compared(new Divergence.None()).runCycle().never(Rule.END_SITE_HANDOVER);
     }
 
     @Test
-    void no_member_is_rewound_until_an_operator_ends_it() {
-        Turn kept =
+    void no_member_is_rewound_until_an_operator_ends_the_handover() {
+        CycleResult kept =
                 demoted("b")
                         .rewind(new RewindState.Check())
                         .compared(new Divergence.Diverged("ahead"))
-                        .turn()
+                        .runCycle()
                         .never(Rule.REWIND);
 
-        kept.after().standbyCluster().turn().ends(Rule.REWIND);
+        kept.after().standbyCluster().runCycle().ends(Rule.REWIND);
     }
 
     /// A follower on timeline 2 whose data has diverged from the other site's.
@@ -96,18 +96,18 @@ class SiteHandoverRulesTest {
 
     @Test
     void a_follower_that_sees_the_demotion_before_the_primary_does_is_not_rewound() {
-        follower(MemberRole.PRIMARY, 2).turn().never(Rule.REWIND);
-        follower(MemberRole.PRIMARY, 3).turn().never(Rule.REWIND);
+        follower(MemberRole.PRIMARY, 2).runCycle().never(Rule.REWIND);
+        follower(MemberRole.PRIMARY, 3).runCycle().never(Rule.REWIND);
     }
 
     @Test
     void a_follower_is_rewound_only_after_its_leader() {
-        follower(MemberRole.STANDBY_LEADER, 2).turn().never(Rule.REWIND);
+        follower(MemberRole.STANDBY_LEADER, 2).runCycle().never(Rule.REWIND);
         follower(MemberRole.STANDBY_LEADER, 2)
                 .member("b", m -> m.state(PostgresState.STOPPED).timeline(null))
-                .turn()
+                .runCycle()
                 .never(Rule.REWIND);
-        follower(MemberRole.STANDBY_LEADER, 1).turn().ends(Rule.REWIND);
-        follower(MemberRole.STANDBY_LEADER, 3).turn().ends(Rule.REWIND);
+        follower(MemberRole.STANDBY_LEADER, 1).runCycle().ends(Rule.REWIND);
+        follower(MemberRole.STANDBY_LEADER, 3).runCycle().ends(Rule.REWIND);
     }
 }

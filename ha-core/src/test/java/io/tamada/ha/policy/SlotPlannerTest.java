@@ -86,7 +86,7 @@ class SlotPlannerTest {
                                         "on",
                                         null,
                                         true));
-        assertThat(left.turn().ordered(Rule.SYNC_SLOTS))
+        assertThat(left.runCycle().ordered(Rule.SYNC_SLOTS))
                 .isInstanceOfSatisfying(
                         PostgresOrder.SyncSlots.class,
                         order -> {
@@ -115,7 +115,7 @@ class SlotPlannerTest {
     }
 
     @Test
-    void a_member_behind_another_has_an_idle_slot_on_the_leader_at_its_own_position() {
+    void a_cascading_standby_has_an_idle_slot_on_the_leader_at_its_own_position() {
         Given g = tagged(leader(), "c", "replicatefrom", "b");
         g.member("c", m -> m.position(Lsn.of(700)));
         assertThat(plan(g).wanted()).containsEntry("c", physical(700L, false));
@@ -126,7 +126,7 @@ class SlotPlannerTest {
     }
 
     @Test
-    void an_idle_slot_goes_to_where_the_leader_says() {
+    void an_idle_slot_is_advanced_to_the_position_that_the_leader_publishes() {
         Given g = given();
         g.store(v ->
                 v.status(
@@ -141,7 +141,7 @@ class SlotPlannerTest {
     }
 
     @Test
-    void a_leader_keeps_what_a_member_needs_that_is_away_although_its_slot_holds_back_vacuum() {
+    void a_leader_keeps_the_slot_of_an_absent_member_although_it_holds_back_vacuum() {
         Given g = leader();
         g.store(v ->
                 v.status(new ClusterStatus(Lsn.of(1000), Map.of("x", Lsn.of(800)), Set.of("x"))));
@@ -158,7 +158,7 @@ class SlotPlannerTest {
     }
 
     @Test
-    void a_member_that_never_leads_keeps_slots_of_those_behind_it_only() {
+    void a_nofailover_member_keeps_slots_only_for_its_cascading_standbys() {
         Given g = tagged(given().tag("nofailover", true), "c", "replicatefrom", "a");
         g.store(v ->
                 v.status(new ClusterStatus(Lsn.of(1000), Map.of("x", Lsn.of(800)), Set.of("x"))));
@@ -228,7 +228,7 @@ class SlotPlannerTest {
     }
 
     @Test
-    void a_permanent_slot_with_a_members_name_is_the_members() {
+    void a_permanent_slot_with_a_members_name_is_treated_as_that_members_slot() {
         Given g = given().config("slots", Map.of("a", Map.of("type", "physical"), "b", LOGICAL));
         assertThat(plan(g).wanted())
                 .containsEntry("b", physical(null, false))
@@ -319,7 +319,7 @@ class SlotPlannerTest {
     }
 
     @Test
-    void postgresql_17_carries_failover_slots_by_itself_once_a_former_primarys_own_are_gone() {
+    void postgresql_17_synchronizes_failover_slots_once_a_former_primarys_own_are_dropped() {
         SlotPlan plan = new SlotPlan(Map.of(), List.of(), false, true);
         assertThat(SlotComparison.isSatisfied(plan, Map.of("feed", failover(true)), true)).isTrue();
         assertThat(SlotComparison.isSatisfied(plan, Map.of("feed", failover(false)), true))

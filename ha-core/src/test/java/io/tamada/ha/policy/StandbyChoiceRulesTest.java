@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StandbyChoiceRulesTest {
     private final Given a = given().iLead().config("synchronous_mode", true).sync("a", "b", 0);
 
-    private Turn aSecondLater(long primary, long synchronous, long spare) {
+    private CycleResult aSecondLater(long primary, long synchronous, long spare) {
         a.now += Duration.ofSeconds(1).toNanos();
         return a.primary(
                         1,
@@ -25,7 +25,7 @@ class StandbyChoiceRulesTest {
                         "b",
                         sender("b", "sync", synchronous),
                         sender("c", "async", spare))
-                .turn();
+                .runCycle();
     }
 
     @Test
@@ -33,21 +33,21 @@ class StandbyChoiceRulesTest {
         a.commitsWait = true;
         aSecondLater(2000, 1000, 2000).never(Rule.SYNC_NAMES);
         aSecondLater(2000, 1000, 2000).never(Rule.SYNC_NAMES);
-        Turn turn = aSecondLater(2000, 1000, 2000);
-        assertThat(turn.never(Rule.SYNC_KEY).ordered(Rule.SYNC_NAMES))
+        CycleResult cycle = aSecondLater(2000, 1000, 2000);
+        assertThat(cycle.never(Rule.SYNC_KEY).ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("2 (b,c)"));
 
-        turn =
+        cycle =
                 a.primary(1, 2000, "2 (b,c)", sender("b", "sync", 1000), sender("c", "sync", 2000))
-                        .turn();
-        assertThat(turn.rules()).containsSubsequence(Rule.SYNC_KEY, Rule.SYNC_NAMES);
-        assertThat(turn.ordered(Rule.SYNC_NAMES))
+                        .runCycle();
+        assertThat(cycle.rules()).containsSubsequence(Rule.SYNC_KEY, Rule.SYNC_NAMES);
+        assertThat(cycle.ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("c"));
     }
 
     /// One query reads the primary's position first, and the standbys' an instant later.
     @Test
-    void a_stall_that_begins_within_the_probe_ends_too() {
+    void a_stall_that_begins_during_the_probe_is_detected_too() {
         a.commitsWait = true;
         aSecondLater(1000, 1000, 2000).never(Rule.SYNC_NAMES);
         aSecondLater(2000, 1000, 2000).never(Rule.SYNC_NAMES);
@@ -62,23 +62,23 @@ class StandbyChoiceRulesTest {
         for (int second = 0; second < 3; second++) {
             aSecondLater(2000, 1000, 2000);
         }
-        Turn turn =
+        CycleResult cycle =
                 a.sync("a", "c", 0)
                         .primary(
                                 1, 2000, "c", sender("b", "async", 2000), sender("c", "sync", 2000))
-                        .turn();
-        assertThat(turn.ordered(Rule.SYNC_NAMES))
+                        .runCycle();
+        assertThat(cycle.ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("2 (b,c)"));
     }
 
     @Test
-    void a_successor_that_stalls_gives_way_again() {
+    void a_replacement_standby_that_stalls_is_replaced_in_turn() {
         a.member("c", m -> m.tags(new Tags(Map.of("sync_priority", 2))))
                 .primary(1, 2000, "2 (b,c)", sender("b", "sync", 2000), sender("c", "sync", 1000));
-        a.turn().never(Rule.SYNC_NAMES);
+        a.runCycle().never(Rule.SYNC_NAMES);
         assertThat(
                         a.later(Duration.ofSeconds(2))
-                                .turn()
+                                .runCycle()
                                 .never(Rule.SYNC_KEY)
                                 .ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("b"));
@@ -102,7 +102,7 @@ class StandbyChoiceRulesTest {
 
     /// A standby reports its replay position late unless a commit waits for it.
     @Test
-    void an_old_report_replaces_nobody() {
+    void an_outdated_position_report_replaces_no_standby() {
         for (int i = 1; i < 9; i++) {
             aSecondLater(2000, 1000, 2000).never(Rule.SYNC_NAMES);
         }
@@ -119,27 +119,27 @@ class StandbyChoiceRulesTest {
     @CsvSource({"prefer_remote, c, b", "balanced, c, b", "prefer_local, b, c", "remote_only, c, c"})
     void a_standby_that_can_be_promoted_comes_before_the_preferred_site(
             String crossSite, String nofailover, String chosen) {
-        Turn turn =
+        CycleResult cycle =
                 inSites(crossSite)
                         .member(nofailover, m -> m.tags(new Tags(Map.of("nofailover", true))))
                         .sync("a", "", 0)
                         .primary(
                                 1, 2000, "", sender("b", "async", 2000), sender("c", "async", 2000))
-                        .turn();
-        assertThat(turn.ordered(Rule.SYNC_NAMES))
+                        .runCycle();
+        assertThat(cycle.ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys(chosen));
     }
 
     @Test
     void lag_is_measured_against_the_best_standby_of_all_sites() {
-        Turn turn =
+        CycleResult cycle =
                 inSites("local_only")
                         .config("maximum_lag_on_syncnode", 100)
                         .sync("a", "", 0)
                         .primary(
                                 1, 9000, "", sender("b", "async", 2000), sender("c", "async", 2000))
-                        .turn();
-        assertThat(turn.ordered(Rule.SYNC_NAMES))
+                        .runCycle();
+        assertThat(cycle.ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("b"));
     }
 
@@ -153,7 +153,7 @@ class StandbyChoiceRulesTest {
             })
     void strict_mode_keeps_an_absent_standby_of_an_allowed_site_if_it_has_every_commit(
             String mode, int quorum, String before, String after) {
-        Turn turn =
+        CycleResult cycle =
                 inSites("remote_only")
                         .config("synchronous_mode", mode)
                         .config("synchronous_mode_strict", true)
@@ -163,9 +163,9 @@ class StandbyChoiceRulesTest {
                                 2000,
                                 before,
                                 sender("b", mode.equals("on") ? "sync" : "quorum", 2000))
-                        .turn();
-        assertThat(turn.rules()).containsSubsequence(Rule.SYNC_KEY, Rule.SYNC_NAMES);
-        assertThat(turn.ordered(Rule.SYNC_NAMES))
+                        .runCycle();
+        assertThat(cycle.rules()).containsSubsequence(Rule.SYNC_KEY, Rule.SYNC_NAMES);
+        assertThat(cycle.ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys(after));
     }
 
@@ -186,7 +186,7 @@ class StandbyChoiceRulesTest {
                         .site("c", tagged)
                         .member("c", m -> m.tags(new Tags(Map.of("clonefrom", true))))
                         .postgres(new LocalPostgres.NoData(null))
-                        .turn()
+                        .runCycle()
                         .last()
                         .decision();
         assertThat(((Decision.Begin) decision).task())

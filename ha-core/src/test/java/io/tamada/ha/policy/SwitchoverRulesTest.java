@@ -1,6 +1,6 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.WALL;
 import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.standby;
@@ -42,11 +42,11 @@ class SwitchoverRulesTest {
     // ---- on the leader
 
     @Test
-    void a_leader_that_is_asked_to_hands_over_to_the_best() {
-        Turn turn = leader().switchover("a", null).turn();
-        turn.begins(Rule.HAND_OVER, HAND_OVER).because("in favor of b");
-        assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
-        assertThat(turn.memory().steppingDown())
+    void switchover_without_candidate_picks_the_best_standby() {
+        CycleResult cycle = leader().switchover("a", null).runCycle();
+        cycle.begins(Rule.HAND_OVER, HAND_OVER).because("in favor of b");
+        assertThat(cycle.memory().rewind()).isEqualTo(new RewindState.Check());
+        assertThat(cycle.memory().steppingDown())
                 .isEqualTo(
                         new SteppingDown(
                                 SteppingDown.Why.SWITCHOVER,
@@ -59,33 +59,33 @@ class SwitchoverRulesTest {
 
     @Test
     void a_leader_hands_over_to_the_candidate() {
-        leader().switchover("a", "c").turn().begins(Rule.HAND_OVER, HAND_OVER).because("of c");
+        leader().switchover("a", "c").runCycle().begins(Rule.HAND_OVER, HAND_OVER).because("of c");
     }
 
     @Test
     void a_leader_hands_over_on_a_manual_failover() {
-        leader().failoverTo("c").turn().begins(Rule.HAND_OVER, HAND_OVER);
+        leader().failoverTo("c").runCycle().begins(Rule.HAND_OVER, HAND_OVER);
     }
 
     @Test
     void priority_decides_between_equally_good_successors() {
         leader().peer("c", standbyAt(1000).tag("failover_priority", 2))
                 .switchover("a", null)
-                .turn()
+                .runCycle()
                 .because("in favor of c");
     }
 
     @Test
-    void the_stop_timeout_holds_in_synchronous_mode_only() {
+    void the_stop_timeout_applies_only_in_synchronous_mode() {
         leader().config("primary_stop_timeout", 7)
                 .switchover("a", null)
-                .turn()
+                .runCycle()
                 .begins(Rule.HAND_OVER, HAND_OVER);
         leader().config("primary_stop_timeout", 7)
                 .config("synchronous_mode", true)
                 .sync("a", "b", 0)
                 .switchover("a", "b")
-                .turn()
+                .runCycle()
                 .begins(
                         Rule.HAND_OVER,
                         new Stop(
@@ -101,129 +101,129 @@ class SwitchoverRulesTest {
         Given bounded = leader();
         bounded.store(v ->
                 v.failover(new FailoverRequest.Switchover(Given.A, MemberName.of("b"), null, gap)));
-        bounded.turn()
+        bounded.runCycle()
                 .begins(
                         Rule.HAND_OVER,
                         new Stop(Stop.Mode.FAST, true, gap, Stop.Reason.BOUNDED_SWITCHOVER));
     }
 
     @Test
-    void a_candidate_that_lacks_something_is_asked_again_until_the_gap_is_over() {
+    void a_candidate_that_lacks_wal_is_queried_again_until_the_maximum_gap() {
         given().iLead()
                 .steppingDownWithin5s()
                 .later(Duration.ofSeconds(4))
                 .down(Given.shutDown())
                 .peer("b", standbyAt(999))
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_SUCCESSORS, Rule.WAIT_FOR_CANDIDATE);
     }
 
     @Test
-    void the_old_leader_goes_on_when_the_candidate_lacks_something_after_a_bounded_gap() {
-        Turn turn =
+    void the_old_leader_resumes_if_the_candidate_lacks_wal_after_the_maximum_gap() {
+        CycleResult cycle =
                 given().iLead()
                         .steppingDownWithin5s()
                         .later(Duration.ofSeconds(5))
                         .down(Given.shutDown())
                         .peer("b", standbyAt(999))
-                        .turn();
-        turn.goes(Rule.ASK_SUCCESSORS, Rule.CLEAR_REQUEST, Rule.GO_ON_LEADING)
+                        .runCycle();
+        cycle.goes(Rule.ASK_SUCCESSORS, Rule.CLEAR_REQUEST, Rule.GO_ON_LEADING)
                 .begins(Rule.GO_ON_LEADING, new PostgresTask.StartPrimary(Duration.ofMinutes(5)));
-        assertThat(turn.memory().steppingDown()).isNull();
+        assertThat(cycle.memory().steppingDown()).isNull();
     }
 
     @Test
-    void the_old_leader_goes_on_when_it_was_stopped_before_its_shutdown_checkpoint() {
+    void the_old_leader_resumes_if_it_stopped_without_a_shutdown_checkpoint() {
         given().iLead()
                 .steppingDownWithin5s()
                 .down(ControlData.State.SHUTTING_DOWN)
                 .peer("b", standbyAt(1000))
-                .turn()
+                .runCycle()
                 .goes(Rule.CLEAR_REQUEST, Rule.GO_ON_LEADING);
     }
 
     @Test
-    void a_candidate_that_has_everything_gets_the_lease_after_a_bounded_gap() {
+    void a_candidate_with_all_wal_gets_the_lease_within_the_maximum_gap() {
         given().iLead()
                 .steppingDownWithin5s()
                 .down(Given.shutDown())
                 .peer("b", standbyAt(1100))
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_STEPPING_DOWN, Rule.WAIT_FOR_SUCCESSOR);
     }
 
     @Test
-    void who_has_lost_the_lease_meanwhile_does_not_go_on() {
+    void the_old_leader_does_not_resume_if_it_has_lost_the_lease() {
         given().leader("b")
                 .steppingDownWithin5s()
                 .down(Given.shutDown())
-                .turn()
+                .runCycle()
                 .never(Rule.GO_ON_LEADING);
     }
 
-    private static void isCleared(Turn turn, String reason) {
-        turn.passes(Rule.CLEAR_REQUEST);
+    private static void isCleared(CycleResult cycle, String reason) {
+        cycle.passes(Rule.CLEAR_REQUEST);
         Step step =
-                turn.steps().stream()
+                cycle.steps().stream()
                         .filter(s -> s.decision().rule() == Rule.CLEAR_REQUEST)
                         .findFirst()
                         .orElseThrow();
         assertThat(step.says()).contains(reason);
-        turn.ends(Rule.LEADS);
+        cycle.ends(Rule.LEADS);
     }
 
     @Test
     void a_request_that_names_another_leader_is_cleared() {
-        isCleared(leader().switchover("b", "c").turn(), "names b as leader");
+        isCleared(leader().switchover("b", "c").runCycle(), "names b as leader");
     }
 
     @Test
     void a_request_that_names_the_leader_as_candidate_is_cleared() {
-        isCleared(leader().failoverTo("a").turn(), "already the leader");
+        isCleared(leader().failoverTo("a").runCycle(), "already the leader");
     }
 
     @Test
-    void a_request_in_pause_takes_a_candidate() {
-        isCleared(leader().paused().switchover("a", null).turn(), "a candidate is required");
-        leader().paused().switchover("a", "b").turn().ends(Rule.HAND_OVER);
+    void a_request_in_pause_requires_a_candidate() {
+        isCleared(leader().paused().switchover("a", null).runCycle(), "a candidate is required");
+        leader().paused().switchover("a", "b").runCycle().ends(Rule.HAND_OVER);
     }
 
     @Test
-    void a_request_that_nobody_can_meet_is_cleared() {
-        isCleared(given().iLead().primary().switchover("a", null).turn(), "no healthy candidate");
-        isCleared(leader().switchover("a", "gone").turn(), "gone may not be promoted");
+    void a_request_without_an_eligible_candidate_is_cleared() {
+        isCleared(given().iLead().primary().switchover("a", null).runCycle(), "no healthy candidate");
+        isCleared(leader().switchover("a", "gone").runCycle(), "gone may not be promoted");
         isCleared(
-                leader().peer("b", standbyAt(1000).watchdogFailed()).switchover("a", "b").turn(),
+                leader().peer("b", standbyAt(1000).watchdogFailed()).switchover("a", "b").runCycle(),
                 "no healthy candidate");
         isCleared(
                 leader().peer("b", standbyAt(1000).tag("nofailover", true))
                         .switchover("a", "b")
-                        .turn(),
+                        .runCycle(),
                 "no healthy candidate");
         isCleared(
                 leader().member("b", m -> m.tags(new Tags(Map.of("nofailover", true))))
                         .switchover("a", "b")
-                        .turn(),
+                        .runCycle(),
                 "b may not be promoted");
     }
 
     @Test
     void a_candidate_that_lags_too_far_is_refused() {
         isCleared(
-                leader().primary(1, 2_000_000).switchover("a", "b").turn(),
+                leader().primary(1, 2_000_000).switchover("a", "b").runCycle(),
                 "no healthy candidate has enough WAL");
     }
 
     @Test
     void a_candidate_on_an_old_timeline_is_refused() {
         isCleared(
-                leader().history(500).primary(2, 1000).switchover("a", "b").turn(),
+                leader().history(500).primary(2, 1000).switchover("a", "b").runCycle(),
                 "no healthy candidate");
     }
 
     /// It is that of the cluster's own past, when it followed nobody.
     @Test
-    void in_a_standby_cluster_the_history_keeps_no_candidate_back() {
+    void in_a_standby_cluster_the_history_excludes_no_candidate() {
         StandbyCluster far = new StandbyCluster("far", 5432, null, List.of(), null, null, null);
         given().standbyCluster()
                 .iLead()
@@ -231,13 +231,13 @@ class SwitchoverRulesTest {
                 .postgres(streaming(2, 1000, new Upstream.Remote(far)))
                 .peer("b", standbyAt(1000).timeline(2))
                 .switchover("a", "b")
-                .turn()
+                .runCycle()
                 .begins(Rule.HAND_OVER, HAND_OVER);
     }
 
     @Test
     void a_candidate_that_has_not_followed_to_a_new_timeline_is_refused() {
-        isCleared(leader().primary(2, 1000).failoverTo("b").turn(), "no healthy candidate");
+        isCleared(leader().primary(2, 1000).failoverTo("b").runCycle(), "no healthy candidate");
     }
 
     @Test
@@ -245,7 +245,7 @@ class SwitchoverRulesTest {
         leader().config("synchronous_mode", true)
                 .sync("a", "b", 0)
                 .switchover("a", null)
-                .turn()
+                .runCycle()
                 .because("in favor of b");
     }
 
@@ -254,7 +254,7 @@ class SwitchoverRulesTest {
         leader().config("synchronous_mode", true)
                 .sync("a", "b", 0)
                 .failoverTo("c")
-                .turn()
+                .runCycle()
                 .ends(Rule.HAND_OVER);
     }
 
@@ -266,7 +266,7 @@ class SwitchoverRulesTest {
                 .member("c", m -> m.extra(MemberExtras.builder().software("tamada").build()))
                 .sync("a", "b", 0)
                 .switchover("a", "c")
-                .turn()
+                .runCycle()
                 .passes(Rule.CLEAR_REQUEST);
     }
 
@@ -275,64 +275,64 @@ class SwitchoverRulesTest {
         leader().config("synchronous_mode", true)
                 .sync("a", "b", 0)
                 .switchover("a", "c")
-                .turn()
+                .runCycle()
                 .passes(Rule.CLEAR_REQUEST);
     }
 
     @Test
-    void in_quorum_mode_without_a_candidate_enough_voters_must_be_well() {
+    void in_quorum_mode_a_switchover_without_candidate_needs_enough_healthy_voters() {
         Given three =
                 leader().config("synchronous_mode", "quorum")
                         .member("d", m -> m)
                         .sync("a", "bcd", 2)
                         .switchover("a", null);
-        three.turn().passes(Rule.CLEAR_REQUEST);
+        three.runCycle().passes(Rule.CLEAR_REQUEST);
         leader().config("synchronous_mode", "quorum")
                 .member("d", m -> m)
                 .sync("a", "bcd", 2)
                 .peer("d", standbyAt(1000))
                 .switchover("a", null)
-                .turn()
+                .runCycle()
                 .ends(Rule.HAND_OVER);
     }
 
     // ---- scheduled
 
     @Test
-    void a_scheduled_switchover_waits_for_its_time_to_the_moment() {
+    void a_scheduled_switchover_waits_exactly_until_its_time() {
         leader().switchover("a", "b", WALL.plusSeconds(3))
-                .turn()
+                .runCycle()
                 .holds(Rule.LEADS)
                 .holdsFor(Duration.ofSeconds(3));
     }
 
     @Test
     void a_scheduled_switchover_happens_when_it_is_due() {
-        leader().switchover("a", "b", WALL).turn().ends(Rule.HAND_OVER);
-        leader().switchover("a", "b", WALL.minusSeconds(15)).turn().ends(Rule.HAND_OVER);
+        leader().switchover("a", "b", WALL).runCycle().ends(Rule.HAND_OVER);
+        leader().switchover("a", "b", WALL.minusSeconds(15)).runCycle().ends(Rule.HAND_OVER);
     }
 
     /// Their clocks may be behind the leader's.
     @Test
     void the_other_members_see_a_due_switchover_without_its_time() {
         Given leader = leader().switchover("a", "b", WALL);
-        leader.turn().ends(Rule.HAND_OVER);
+        leader.runCycle().ends(Rule.HAND_OVER);
         assertThat(leader.view.failover())
                 .extracting(Versioned::value)
                 .isEqualTo(new FailoverRequest.Switchover(Given.A, Given.B, null));
     }
 
     @Test
-    void the_leader_stays_if_it_cannot_tell_them() {
+    void the_leader_stays_if_it_cannot_remove_the_time_from_the_request() {
         leader().switchover("a", "b", WALL)
                 .refuses(Rule.BEGIN_SCHEDULED_SWITCHOVER)
-                .turn()
+                .runCycle()
                 .holds(Rule.BEGIN_SCHEDULED_SWITCHOVER);
     }
 
     @Test
-    void a_scheduled_switchover_whose_time_is_long_over_is_cleared() {
-        isCleared(leader().switchover("a", "b", WALL.minusSeconds(16)).turn(), "has passed");
+    void a_scheduled_switchover_that_is_long_overdue_is_cleared() {
+        isCleared(leader().switchover("a", "b", WALL.minusSeconds(16)).runCycle(), "has passed");
     }
 
     @Test
@@ -342,14 +342,14 @@ class SwitchoverRulesTest {
                 v.failover(
                         new FailoverRequest.Switchover(
                                 Given.A, null, new FailoverRequest.Schedule("soon", null))));
-        isCleared(unreadable.turn(), "soon");
+        isCleared(unreadable.runCycle(), "soon");
     }
 
     @Test
     void a_scheduled_switchover_is_kept_in_pause() {
         leader().paused()
                 .switchover("a", null, WALL.minusSeconds(60))
-                .turn()
+                .runCycle()
                 .never(Rule.CLEAR_REQUEST)
                 .ends(Rule.LEADS);
     }
@@ -362,23 +362,23 @@ class SwitchoverRulesTest {
 
     @Test
     void the_candidate_takes_the_lease_without_a_comparison() {
-        heir().switchover("b", "a").turn().goes(Rule.WIN_RACE, Rule.PROMOTE);
+        heir().switchover("b", "a").runCycle().goes(Rule.WIN_RACE, Rule.PROMOTE);
     }
 
     @Test
-    void the_candidate_of_a_switchover_has_to_be_close_enough() {
-        heir().optime(3_000_000).switchover("b", "a").turn().goes(Rule.NOT_THE_HEALTHIEST);
+    void the_candidate_of_a_switchover_must_be_within_the_lag_limit() {
+        heir().optime(3_000_000).switchover("b", "a").runCycle().goes(Rule.NOT_THE_HEALTHIEST);
     }
 
     @Test
-    void whoever_takes_part_in_a_switchover_without_a_candidate_has_to_be_too() {
+    void a_switchover_without_candidate_also_applies_the_lag_limit() {
         // The leader may have been lost before it could step down.
-        heir().optime(3_000_000).switchover("b", null).turn().goes(Rule.NOT_THE_HEALTHIEST);
+        heir().optime(3_000_000).switchover("b", null).runCycle().goes(Rule.NOT_THE_HEALTHIEST);
     }
 
     @Test
-    void the_candidate_of_a_manual_failover_need_not_be() {
-        heir().optime(3_000_000).failoverTo("a").turn().passes(Rule.WIN_RACE);
+    void the_candidate_of_a_manual_failover_may_exceed_the_lag_limit() {
+        heir().optime(3_000_000).failoverTo("a").runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
@@ -386,12 +386,12 @@ class SwitchoverRulesTest {
         heir().config("synchronous_mode", true)
                 .sync("b", "c", 0)
                 .failoverTo("a")
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
         heir().config("synchronous_mode", true)
                 .sync("b", "c", 0)
                 .switchover("b", "a")
-                .turn()
+                .runCycle()
                 .goes(Rule.NOT_SYNCHRONOUS);
     }
 
@@ -399,7 +399,7 @@ class SwitchoverRulesTest {
     void in_quorum_mode_the_candidate_of_a_switchover_needs_votes() {
         Given voter = heir().config("synchronous_mode", "quorum").sync("b", "ac", 1);
         voter.switchover("b", "a")
-                .turn()
+                .runCycle()
                 .goes(
                         Rule.ASK_PEERS,
                         Rule.WIN_RACE,
@@ -410,87 +410,87 @@ class SwitchoverRulesTest {
                 .config("synchronous_mode", "quorum")
                 .sync("b", "ac", 1)
                 .switchover("b", "a")
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_PEERS, Rule.NOT_THE_HEALTHIEST);
     }
 
     @Test
-    void a_candidate_that_is_well_goes_first() {
-        heir().switchover("b", "c").turn().goes(Rule.ASK_CANDIDATE, Rule.CANDIDATE_GOES_FIRST);
+    void a_healthy_requested_candidate_takes_precedence() {
+        heir().switchover("b", "c").runCycle().goes(Rule.ASK_CANDIDATE, Rule.CANDIDATE_GOES_FIRST);
     }
 
     @Test
-    void a_candidate_that_is_well_goes_first_for_one_ttl() {
+    void a_healthy_requested_candidate_takes_precedence_for_one_ttl() {
         Given other = heir().switchover("b", "c");
-        other.turn().ends(Rule.CANDIDATE_GOES_FIRST);
+        other.runCycle().ends(Rule.CANDIDATE_GOES_FIRST);
         other.later(Duration.ofSeconds(30))
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_PEERS, Rule.WIN_RACE, Rule.PROMOTE);
     }
 
     @Test
-    void a_candidate_that_is_silent_or_unfit_is_passed() {
+    void an_unreachable_or_ineligible_candidate_is_skipped() {
         given().nobodyLeads()
                 .later(Duration.ofSeconds(6))
                 .peer("b", standbyAt(1000))
                 .switchover("b", "c")
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
         heir().peer("c", standbyAt(1000).tag("nofailover", true))
                 .switchover("b", "c")
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
         heir().peer("c", standbyAt(1000).watchdogFailed())
                 .switchover("b", "c")
-                .turn()
+                .runCycle()
                 .passes(Rule.WIN_RACE);
-        heir().switchover("b", "gone").turn().passes(Rule.WIN_RACE);
+        heir().switchover("b", "gone").runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
-    void the_former_leader_leaves_it_to_others_for_one_ttl() {
+    void the_former_leader_waits_one_ttl_for_another_member_to_take_over() {
         Given former = heir().switchover("a", null);
-        former.turn().goes(Rule.ASK_SUCCESSORS, Rule.OTHERS_GO_FIRST);
-        former.later(Duration.ofSeconds(30)).turn().passes(Rule.WIN_RACE);
+        former.runCycle().goes(Rule.ASK_SUCCESSORS, Rule.OTHERS_GO_FIRST);
+        former.later(Duration.ofSeconds(30)).runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
     void the_former_leader_comes_back_where_nobody_else_can_lead() {
-        given().nobodyLeads().switchover("a", null).turn().passes(Rule.WIN_RACE);
+        given().nobodyLeads().switchover("a", null).runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
-    void the_former_leader_is_not_compared_with() {
-        heir().peer("b", standbyAt(5000)).switchover("b", null).turn().passes(Rule.WIN_RACE);
+    void candidates_do_not_compare_their_position_with_the_former_leader() {
+        heir().peer("b", standbyAt(5000)).switchover("b", null).runCycle().passes(Rule.WIN_RACE);
     }
 
     @Test
-    void a_switchover_for_later_has_no_say() {
+    void a_switchover_scheduled_for_later_does_not_affect_an_election() {
         heir().switchover("b", "c", WALL.plusSeconds(60))
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_PEERS, Rule.WIN_RACE, Rule.PROMOTE);
     }
 
     @Test
-    void a_clock_that_is_a_little_behind_the_leaders_does_not_miss_the_candidate() {
+    void a_member_whose_clock_is_slightly_behind_still_honors_the_request() {
         heir().switchover("b", "c", WALL.plusSeconds(5))
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_CANDIDATE, Rule.CANDIDATE_GOES_FIRST);
     }
 
     @Test
-    void short_turns_ask_for_no_better_clocks() {
+    void a_short_loop_wait_does_not_reduce_the_allowed_clock_skew() {
         heir().config("profile", "fast")
                 .switchover("b", "c", WALL.plusSeconds(5))
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_CANDIDATE, Rule.CANDIDATE_GOES_FIRST);
     }
 
     @Test
     void in_pause_the_candidate_alone_takes_the_lease() {
-        heir().paused().failoverTo("a").turn().passes(Rule.WIN_RACE);
-        heir().paused().failoverTo("c").turn().goes(Rule.NO_RACE_IN_PAUSE);
-        heir().paused().tag("nofailover", true).failoverTo("a").turn().goes(Rule.NO_RACE_IN_PAUSE);
+        heir().paused().failoverTo("a").runCycle().passes(Rule.WIN_RACE);
+        heir().paused().failoverTo("c").runCycle().goes(Rule.NO_RACE_IN_PAUSE);
+        heir().paused().tag("nofailover", true).failoverTo("a").runCycle().goes(Rule.NO_RACE_IN_PAUSE);
     }
 
     /// Member a has led and handed over to b; nobody leads now, and in pause nobody else will.
@@ -505,54 +505,54 @@ class SwitchoverRulesTest {
 
     @Test
     void in_pause_the_former_leader_comes_back_when_the_candidate_is_lost() {
-        handedOverInPause().switchover("a", "b").turn().ends(Rule.PROMOTE);
-        handedOverInPause().failoverTo("b").turn().ends(Rule.PROMOTE);
+        handedOverInPause().switchover("a", "b").runCycle().ends(Rule.PROMOTE);
+        handedOverInPause().failoverTo("b").runCycle().ends(Rule.PROMOTE);
     }
 
     @Test
-    void in_pause_a_candidate_that_is_well_has_one_ttl_to_take_over() {
+    void in_pause_a_healthy_candidate_has_one_ttl_to_take_over() {
         // Its time begins with the request, however long there has been no leader.
         Given former =
                 handedOverInPause()
                         .later(Given.TTL)
                         .peer("b", standbyAt(1000))
                         .switchover("a", "b");
-        former.turn().goes(Rule.ASK_CANDIDATE, Rule.CANDIDATE_GOES_FIRST);
-        former.later(Given.TTL).turn().ends(Rule.PROMOTE);
+        former.runCycle().goes(Rule.ASK_CANDIDATE, Rule.CANDIDATE_GOES_FIRST);
+        former.later(Given.TTL).runCycle().ends(Rule.PROMOTE);
     }
 
     @Test
     void in_pause_the_former_leader_leads_by_request_only() {
-        handedOverInPause().turn().goes(Rule.NO_RACE_IN_PAUSE);
+        handedOverInPause().runCycle().goes(Rule.NO_RACE_IN_PAUSE);
     }
 
     @Test
     void the_former_leader_does_not_come_back_behind_a_successor_that_has_led() {
-        heir().switchover("a", null).optime(3_000_000).turn().goes(Rule.NOT_THE_HEALTHIEST);
+        heir().switchover("a", null).optime(3_000_000).runCycle().goes(Rule.NOT_THE_HEALTHIEST);
         given().nobodyLeads()
                 .switchover("a", "b")
                 .history(900)
-                .turn()
+                .runCycle()
                 .ends(Rule.NOT_THE_HEALTHIEST);
-        handedOverInPause().switchover("a", "b").history(900).turn().ends(Rule.NOT_THE_HEALTHIEST);
+        handedOverInPause().switchover("a", "b").history(900).runCycle().ends(Rule.NOT_THE_HEALTHIEST);
         handedOverInPause()
                 .config("synchronous_mode", true)
                 .sync("b", "c", 0)
                 .switchover("a", "b")
-                .turn()
+                .runCycle()
                 .goes(Rule.NO_RACE_IN_PAUSE);
     }
 
     @Test
-    void in_quorum_mode_the_former_leader_does_not_come_back_without_what_its_successor_did() {
+    void in_quorum_mode_the_former_leader_does_not_resume_without_its_successors_commits() {
         Given former =
                 given().nobodyLeads()
                         .config("synchronous_mode", "quorum")
                         .sync("b", "ac", 1)
                         .switchover("a", "b");
-        former.peer("c", standbyAt(2000)).turn().ends(Rule.NOT_THE_HEALTHIEST);
-        former.later(Given.TTL).turn().ends(Rule.NOT_THE_HEALTHIEST);
-        former.peer("c", standbyAt(1000)).turn().ends(Rule.PROMOTE);
+        former.peer("c", standbyAt(2000)).runCycle().ends(Rule.NOT_THE_HEALTHIEST);
+        former.later(Given.TTL).runCycle().ends(Rule.NOT_THE_HEALTHIEST);
+        former.peer("c", standbyAt(1000)).runCycle().ends(Rule.PROMOTE);
     }
 
     @Test
@@ -563,46 +563,46 @@ class SwitchoverRulesTest {
                         .sync("c", "ab", 1)
                         .peer("b", standbyAt(900))
                         .switchover("b", "c");
-        other.turn().ends(Rule.NOT_THE_HEALTHIEST);
-        other.later(Duration.ofSeconds(1)).turn().ends(Rule.PROMOTE);
+        other.runCycle().ends(Rule.NOT_THE_HEALTHIEST);
+        other.later(Duration.ofSeconds(1)).runCycle().ends(Rule.PROMOTE);
     }
 
     @Test
     void the_request_is_cleared_while_the_winner_is_promoted() {
-        Turn won = heir().switchover("b", "a").turn();
+        CycleResult won = heir().switchover("b", "a").runCycle();
         assertThat(won.memory().election().wonRequest()).isEqualTo(Revision.of(1));
         PostgresTask promote = won.begun(Rule.PROMOTE);
-        Turn busy = won.after().running(promote).turn();
+        CycleResult busy = won.after().running(promote).runCycle();
         busy.goes(Rule.CLEAR_WON_REQUEST, Rule.KEEPS_LEASE_DURING_TASK);
         assertThat(busy.memory().election().wonRequest()).isNull();
     }
 
     @Test
     void in_pause_the_request_stays_until_the_winner_is_a_primary() {
-        Turn won = heir().paused().switchover("b", "a").turn();
+        CycleResult won = heir().paused().switchover("b", "a").runCycle();
         PostgresTask promote = won.begun(Rule.PROMOTE);
-        Given promoting = won.after().running(promote).turn().after();
+        Given promoting = won.after().running(promote).runCycle().after();
         promoting
                 .ended(promote, new TaskResult.Failed("no answer", true))
-                .turn()
+                .runCycle()
                 .goes(Rule.PROMOTE_FAILED);
-        promoting.turn().ends(Rule.PROMOTE);
-        promoting.idle().primary().turn().passes(Rule.CLEAR_WON_REQUEST).ends(Rule.LEADS);
+        promoting.runCycle().ends(Rule.PROMOTE);
+        promoting.idle().primary().runCycle().passes(Rule.CLEAR_WON_REQUEST).ends(Rule.LEADS);
     }
 
     @Test
-    void a_request_that_was_written_since_is_not_cleared_with_it() {
-        Turn won = heir().failoverTo("a").turn();
+    void a_newer_request_is_not_cleared_with_the_completed_one() {
+        CycleResult won = heir().failoverTo("a").runCycle();
         PostgresTask promote = won.begun(Rule.PROMOTE);
         Given promoting = won.after().running(promote);
-        promoting.store(v -> v.failover(request("a", "c", 7))).turn().never(Rule.CLEAR_WON_REQUEST);
-        promoting.idle().primary().turn().ends(Rule.HAND_OVER);
+        promoting.store(v -> v.failover(request("a", "c", 7))).runCycle().never(Rule.CLEAR_WON_REQUEST);
+        promoting.idle().primary().runCycle().ends(Rule.HAND_OVER);
     }
 
     @Test
-    void the_request_is_cleared_only_as_it_was_seen() {
-        Turn won = heir().failoverTo("a").turn();
-        Turn busy = won.after().running(won.begun(Rule.PROMOTE)).turn();
+    void the_request_is_cleared_only_if_its_revision_is_unchanged() {
+        CycleResult won = heir().failoverTo("a").runCycle();
+        CycleResult busy = won.after().running(won.begun(Rule.PROMOTE)).runCycle();
         assertThat(busy.coordinated(Rule.CLEAR_WON_REQUEST))
                 .isEqualTo(
                         new CoordinationStep.Write(
@@ -616,12 +616,12 @@ class SwitchoverRulesTest {
     }
 
     @Test
-    void the_request_is_cleared_after_the_promotion_otherwise() {
+    void a_request_that_is_still_present_after_the_promotion_is_cleared() {
         given().iLead()
                 .primary()
                 .switchover("b", "a")
                 .remember(m -> m.wonRequest = Revision.of(1))
-                .turn()
+                .runCycle()
                 .passes(Rule.CLEAR_WON_REQUEST)
                 .never(Rule.CLEAR_REQUEST);
     }
@@ -630,7 +630,7 @@ class SwitchoverRulesTest {
     void a_member_without_an_address_is_no_successor() {
         leader().member("b", m -> m.apiUrl(null))
                 .switchover("a", "b")
-                .turn()
+                .runCycle()
                 .passes(Rule.CLEAR_REQUEST);
         assertThat(Candidates.members(given().observation().me().name(), given().view))
                 .doesNotContainKey(MemberName.of("a"));
@@ -641,7 +641,7 @@ class SwitchoverRulesTest {
     void a_stop_that_was_abandoned_clears_the_request() {
         leader().switchover("a", null)
                 .ended(HAND_OVER, new TaskResult.Failed("abandoned", false))
-                .turn()
+                .runCycle()
                 .goes(Rule.CLEAR_REQUEST, Rule.LEADS);
     }
 }

@@ -11,7 +11,7 @@ import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.WalSender;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.port.PostgresOrder;
 import java.time.Duration;
 import java.util.List;
@@ -52,27 +52,27 @@ class SyncGuaranteeRulesTest {
     @Test
     void an_overridden_setting_empties_the_key_before_it_is_restored() {
         for (String names : List.of("", "*", "other", "1 (b,other)")) {
-            Turn turn = strict().primary(1, 1000, names).turn();
+            CycleResult cycle = strict().primary(1, 1000, names).runCycle();
 
-            assertThat(turn.wrote(Rule.SYNC_KEY_VOID)).isEqualTo(NOBODY);
-            assertThat(turn.rules()).containsSubsequence(Rule.SYNC_KEY_VOID, Rule.SYNC_NAMES);
+            assertThat(cycle.wrote(Rule.SYNC_KEY_VOID)).isEqualTo(NOBODY);
+            assertThat(cycle.rules()).containsSubsequence(Rule.SYNC_KEY_VOID, Rule.SYNC_NAMES);
         }
     }
 
     @Test
     void a_standby_that_is_merely_away_stays_in_the_key() {
-        strict().primary(1, 1000, "b").turn().never(Rule.SYNC_KEY_VOID).never(Rule.SYNC_KEY);
+        strict().primary(1, 1000, "b").runCycle().never(Rule.SYNC_KEY_VOID).never(Rule.SYNC_KEY);
     }
 
     @Test
     void two_senders_of_one_name_take_that_member_out_and_raise_an_alarm() {
         Given primary = strict().primary(1, 1000, "b", B, Given.sender("B", "potential", 1000));
-        Turn turn = primary.turn();
+        CycleResult cycle = primary.runCycle();
 
-        assertThat(turn.wrote(Rule.SYNC_KEY_VOID)).isEqualTo(NOBODY);
-        assertThat(turn.ordered(Rule.SYNC_NAMES))
+        assertThat(cycle.wrote(Rule.SYNC_KEY_VOID)).isEqualTo(NOBODY);
+        assertThat(cycle.ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys(MemberName.RESERVED));
-        assertThat(Problems.of(primary.observation(), turn.memory()))
+        assertThat(LocalProblems.of(primary.observation(), cycle.memory()))
                 .asString()
                 .contains("application_name of [b]");
     }
@@ -80,38 +80,38 @@ class SyncGuaranteeRulesTest {
     @Test
     void without_slots_the_sender_that_is_left_is_not_trusted_for_a_ttl() {
         Given primary = strict().primary(1, 1000, "b", B, B);
-        primary.turn();
+        primary.runCycle();
 
         primary.primary(1, 1000, MemberName.RESERVED, B)
                 .later(Duration.ofSeconds(10))
-                .turn()
+                .runCycle()
                 .never(Rule.SYNC_NAMES);
-        primary.later(Given.TTL).iLead().turn().passes(Rule.SYNC_NAMES);
+        primary.later(Given.TTL).iLead().runCycle().passes(Rule.SYNC_NAMES);
     }
 
     @Test
     void a_sender_that_does_not_hold_the_members_slot_is_not_the_member() {
-        withSlot(false).turn().passes(Rule.SYNC_KEY_VOID);
-        withSlot(true).turn().never(Rule.SYNC_KEY_VOID);
+        withSlot(false).runCycle().passes(Rule.SYNC_KEY_VOID);
+        withSlot(true).runCycle().never(Rule.SYNC_KEY_VOID);
     }
 
     @Test
-    void such_a_sender_raises_the_alarm_even_if_it_confirms_nothing() {
+    void a_sender_without_the_members_slot_raises_the_alarm_even_if_it_confirms_nothing() {
         Given primary = withSlot(false, 2000);
-        primary.turn();
-        Turn turn = primary.later(Duration.ofSeconds(13)).turn();
+        primary.runCycle();
+        CycleResult cycle = primary.later(Duration.ofSeconds(13)).runCycle();
 
-        assertThat(Problems.of(primary.observation(), turn.memory()))
+        assertThat(LocalProblems.of(primary.observation(), cycle.memory()))
                 .asString()
                 .contains("application_name of [b]");
     }
 
     @Test
-    void a_sender_with_the_slot_is_not_the_member_if_that_keeps_denying_it() {
+    void a_sender_is_another_client_if_the_member_keeps_reporting_that_it_does_not_stream() {
         Given primary = withSlot(true).member("b", m -> m.replicationState("in archive recovery"));
 
-        primary.turn().never(Rule.SYNC_KEY_VOID);
-        primary.later(Duration.ofSeconds(13)).turn().passes(Rule.SYNC_KEY_VOID);
+        primary.runCycle().never(Rule.SYNC_KEY_VOID);
+        primary.later(Duration.ofSeconds(13)).runCycle().passes(Rule.SYNC_KEY_VOID);
     }
 
     @Test
@@ -124,20 +124,20 @@ class SyncGuaranteeRulesTest {
                     strict().member("b", m -> m.replicationState("in archive recovery"))
                             .primary(1, 2000, "b", left);
 
-            primary.turn();
-            primary.later(Duration.ofSeconds(3)).turn();
-            primary.later(Duration.ofSeconds(10)).turn().never(Rule.SYNC_KEY_VOID);
+            primary.runCycle();
+            primary.later(Duration.ofSeconds(3)).runCycle();
+            primary.later(Duration.ofSeconds(10)).runCycle().never(Rule.SYNC_KEY_VOID);
         }
     }
 
     @Test
     void strict_quorum_mode_never_clears_the_setting_between_two_standbys() {
-        Turn turn =
+        CycleResult cycle =
                 strict().config("synchronous_mode", "quorum")
                         .primary(1, 1000, "ANY 1 (b)", Given.sender("c", "async", 1000))
-                        .turn();
+                        .runCycle();
 
-        assertThat(turn.passes(Rule.SYNC_NAMES).steps())
+        assertThat(cycle.passes(Rule.SYNC_NAMES).steps())
                 .extracting(Step::decision)
                 .doesNotContain(
                         new Decision.Operate(

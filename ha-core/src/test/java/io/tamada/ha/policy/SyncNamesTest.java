@@ -1,6 +1,6 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.QuorumWorld.members;
+import static io.tamada.ha.policy.QuorumModel.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.model.MemberName;
@@ -82,7 +82,7 @@ class SyncNamesTest {
                     *                   | PRIORITY | 1 | *
                     ANY 1 (*)           | QUORUM   | 1 | *
                     """)
-    void settings_are_read(String text, Kind kind, int number, String names) {
+    void settings_are_parsed(String text, Kind kind, int number, String names) {
         assertThat(SyncNames.parse(text))
                 .isEqualTo(new SyncNames(kind, number, List.of(names.split(","))));
     }
@@ -106,12 +106,12 @@ class SyncNamesTest {
                 "b;c",
                 "ANY 1 ()"
             })
-    void what_can_not_be_read_counts_as_off(String text) {
+    void an_invalid_setting_is_treated_as_off(String text) {
         assertThat(SyncNames.parse(text)).isEqualTo(SyncNames.OFF);
     }
 
     @Test
-    void the_placeholder_and_the_wildcard_are_nobody() {
+    void the_placeholder_and_the_wildcard_are_not_members() {
         assertThat(SyncNames.parse(MemberName.RESERVED).members()).isEmpty();
         assertThat(SyncNames.parse("*").members()).isEmpty();
         assertThat(SyncNames.parse("b,*").hasWildcard()).isTrue();

@@ -3,7 +3,7 @@ package io.tamada.ha.policy;
 import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.sender;
 import static io.tamada.ha.policy.Given.standby;
-import static io.tamada.ha.policy.QuorumWorld.members;
+import static io.tamada.ha.policy.QuorumModel.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.ha.dcs.DcsEntry;
@@ -48,10 +48,10 @@ class SyncRulesTest {
     void the_first_key_already_lists_a_standby() {
         priority()
                 .primary(1, 1000, "", sender("b", "async", 1000))
-                .turn()
+                .runCycle()
                 .passes(Rule.SYNC_NAMES)
                 .never(Rule.SYNC_KEY);
-        assertThat(priority().primary(1, 1000, "b", B_SYNC).turn().coordinated(Rule.SYNC_KEY))
+        assertThat(priority().primary(1, 1000, "b", B_SYNC).runCycle().coordinated(Rule.SYNC_KEY))
                 .isEqualTo(
                         new CoordinationStep.Write(
                                 new DcsEntry.Sync(SyncState.of(Given.A, Set.of(Given.B), 0)),
@@ -59,15 +59,15 @@ class SyncRulesTest {
     }
 
     @Test
-    void a_standby_that_has_confirmed_is_written_to_the_key_as_last_seen() {
-        Turn turn =
+    void a_confirmed_standby_is_written_to_the_key_conditionally_on_its_revision() {
+        CycleResult cycle =
                 priority()
                         .sync("a", "", 0)
                         .primary(1, 1000, "b", B_SYNC)
                         .remember(m -> m.sync = new SyncMemory("b", Lsn.of(900), Set.of()))
-                        .turn();
-        turn.goes(Rule.SYNC_KEY, Rule.LEADS);
-        assertThat(turn.coordinated(Rule.SYNC_KEY))
+                        .runCycle();
+        cycle.goes(Rule.SYNC_KEY, Rule.LEADS);
+        assertThat(cycle.coordinated(Rule.SYNC_KEY))
                 .isEqualTo(
                         new CoordinationStep.Write(
                                 new DcsEntry.Sync(SyncState.of(Given.A, members("b"), 0)),
@@ -79,51 +79,51 @@ class SyncRulesTest {
         priority()
                 .sync("a", "", 0)
                 .primary(1, 1000, "b", sender("b", "sync", 999))
-                .turn()
+                .runCycle()
                 .goes(Rule.LEADS)
                 .holdsFor(Duration.ofMillis(100))
                 .after()
                 .later(Duration.ofSeconds(2))
-                .turn()
+                .runCycle()
                 .holdsFor(Duration.ofSeconds(1));
     }
 
     @Test
-    void a_key_that_somebody_else_changed_ends_the_work_of_this_turn() {
+    void a_concurrent_change_of_the_key_ends_the_work_of_this_cycle() {
         priority()
                 .primary(1, 1000, "b", B_SYNC)
                 .refuses(Rule.SYNC_KEY)
-                .turn()
+                .runCycle()
                 .goes(Rule.SYNC_KEY, Rule.LEADS);
     }
 
     @Test
-    void a_setting_that_could_not_be_written_ends_the_work_of_this_turn() {
+    void a_failed_change_of_the_setting_ends_the_work_of_this_cycle() {
         priority()
                 .sync("a", "", 0)
                 .primary(1, 1000, "", B_SYNC)
                 .orderEnds(Rule.SYNC_NAMES, new OrderResult.Failed("disk full"))
-                .turn()
+                .runCycle()
                 .goes(Rule.SYNC_NAMES, Rule.LEADS);
     }
 
     @Test
-    void all_in_order_is_all_there_is() {
+    void nothing_is_changed_if_the_key_and_the_setting_are_correct() {
         priority()
                 .sync("a", "b", 0)
                 .primary(1, 1000, "b", B_SYNC)
-                .turn()
+                .runCycle()
                 .goes(Rule.LEADS)
                 .holdsFor(Duration.ofSeconds(10));
     }
 
     @Test
-    void strict_mode_says_that_commits_wait() {
+    void strict_mode_warns_that_commits_wait() {
         priority()
                 .config("synchronous_mode_strict", true)
                 .sync("a", "b", 0)
                 .primary(1, 1000, "b")
-                .turn()
+                .runCycle()
                 .goes(Rule.LEADS)
                 .because("synchronous_mode_strict");
     }
@@ -132,7 +132,7 @@ class SyncRulesTest {
 
     @Test
     void in_quorum_mode_standbys_that_confirm_are_voters() {
-        Turn turn =
+        CycleResult cycle =
                 quorum().sync("a", "", 0)
                         .primary(
                                 1,
@@ -140,14 +140,14 @@ class SyncRulesTest {
                                 "ANY 1 (b,c)",
                                 sender("b", "quorum", 1000),
                                 sender("c", "quorum", 1000))
-                        .turn();
-        assertThat(turn.wrote(Rule.SYNC_KEY))
+                        .runCycle();
+        assertThat(cycle.wrote(Rule.SYNC_KEY))
                 .isEqualTo(new DcsEntry.Sync(SyncState.of(Given.A, members("bc"), 1)));
     }
 
     @Test
-    void after_a_change_of_the_setting_all_confirm_anew() {
-        Turn turn =
+    void all_standbys_must_confirm_again_after_a_change_of_the_setting() {
+        CycleResult cycle =
                 quorum().config("synchronous_node_count", 2)
                         .sync("a", "bc", 1)
                         .primary(
@@ -158,51 +158,51 @@ class SyncRulesTest {
                                 sender("c", "quorum", 900))
                         .remember(m ->
                                 m.sync = new SyncMemory("ANY 1 (b,c)", Lsn.of(500), members("bc")))
-                        .turn();
-        turn.never(Rule.SYNC_KEY).holdsFor(Duration.ofMillis(100));
-        assertThat(turn.memory().replication().sync().ready()).containsExactly(Given.B);
+                        .runCycle();
+        cycle.never(Rule.SYNC_KEY).holdsFor(Duration.ofMillis(100));
+        assertThat(cycle.memory().replication().sync().ready()).containsExactly(Given.B);
     }
 
     /// One of two that confirmed may have been the other one.
     @Test
-    void after_quorum_mode_a_single_standby_confirms_anew() {
+    void a_single_standby_must_confirm_again_after_quorum_mode() {
         priority()
                 .sync("a", "", 0)
                 .primary(1, 1000, "b", sender("b", "sync", 900))
                 .remember(m -> m.sync = new SyncMemory("ANY 1 (b,c)", Lsn.of(500), members("bc")))
-                .turn()
+                .runCycle()
                 .never(Rule.SYNC_KEY);
     }
 
     @Test
     void a_standby_that_was_not_in_the_key_yet_can_confirm_for_a_quorum() {
-        Turn turn = quorum().sync("a", "", 0).primary(1, 1000, "b", B_SYNC).turn();
-        assertThat(turn.ordered(Rule.SYNC_NAMES))
+        CycleResult cycle = quorum().sync("a", "", 0).primary(1, 1000, "b", B_SYNC).runCycle();
+        assertThat(cycle.ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("ANY 1 (b)"));
     }
 
     @Test
     void after_quorum_mode_no_votes_are_needed_once_all_have_confirmed() {
-        Turn turn =
+        CycleResult cycle =
                 priority()
                         .config("synchronous_node_count", 2)
                         .sync("a", "bc", 1)
                         .primary(1, 1000, "2 (b,c)", B_SYNC, sender("c", "sync", 1000))
-                        .turn();
-        assertThat(turn.wrote(Rule.SYNC_KEY))
+                        .runCycle();
+        assertThat(cycle.wrote(Rule.SYNC_KEY))
                 .isEqualTo(new DcsEntry.Sync(SyncState.of(Given.A, members("bc"), 0)));
     }
 
     /// The key must not say of anybody that he has everything when only a quorum had.
     @Test
-    void after_quorum_mode_a_new_leader_in_strict_mode_names_no_heirs() {
-        Turn turn =
+    void after_quorum_mode_a_new_leader_in_strict_mode_lists_no_standbys() {
+        CycleResult cycle =
                 given().config("synchronous_mode", true)
                         .config("synchronous_mode_strict", true)
                         .sync("b", "ac", 1)
                         .iLead()
-                        .turn();
-        assertThat(turn.wrote(Rule.SYNC_KEY_BEFORE_PROMOTION))
+                        .runCycle();
+        assertThat(cycle.wrote(Rule.SYNC_KEY_BEFORE_PROMOTION))
                 .isEqualTo(new DcsEntry.Sync(SyncState.of(Given.A, Set.of(), 0)));
     }
 
@@ -220,12 +220,12 @@ class SyncRulesTest {
                         now.pendingRestart(),
                         now.senders(),
                         now.slots());
-        Turn turn =
+        CycleResult cycle =
                 quorum().sync("a", "", 0)
                         .postgres(
                                 new LocalPostgres.Primary(old, Lsn.of(1000), "", "on", null, true))
-                        .turn();
-        assertThat(turn.ordered(Rule.SYNC_NAMES))
+                        .runCycle();
+        assertThat(cycle.ordered(Rule.SYNC_NAMES))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("b"));
     }
 
@@ -233,9 +233,9 @@ class SyncRulesTest {
 
     @Test
     void switching_off_removes_the_key_and_then_the_setting() {
-        Turn turn = given().iLead().sync("a", "b", 0).primary(1, 1000, "b", B_SYNC).turn();
-        turn.goes(Rule.SYNC_OFF, Rule.SYNC_NAMES_OFF, Rule.LEADS);
-        assertThat(turn.ordered(Rule.SYNC_NAMES_OFF))
+        CycleResult cycle = given().iLead().sync("a", "b", 0).primary(1, 1000, "b", B_SYNC).runCycle();
+        cycle.goes(Rule.SYNC_OFF, Rule.SYNC_NAMES_OFF, Rule.LEADS);
+        assertThat(cycle.ordered(Rule.SYNC_NAMES_OFF))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys(""));
     }
 
@@ -247,31 +247,31 @@ class SyncRulesTest {
     }
 
     @Test
-    void a_key_that_was_removed_unheard_leaves_no_standby_for_commits_to_wait_for() {
-        Turn turn =
-                switchedOff().storeSays(Rule.SYNC_OFF, new WriteResult.Unknown("timeout")).turn();
-        turn.passes(Rule.SYNC_OFF).never(Rule.SYNC_NAMES_OFF);
-        turn = turn.after().store(v -> v.sync(SyncState.EMPTY)).turn();
-        turn.goes(Rule.SYNC_NAMES_OFF, Rule.LEADS);
-        turn.after().turn().goes(Rule.LEADS);
+    void the_setting_is_cleared_even_if_the_deletion_of_the_key_got_no_response() {
+        CycleResult cycle =
+                switchedOff().storeSays(Rule.SYNC_OFF, new WriteResult.Unknown("timeout")).runCycle();
+        cycle.passes(Rule.SYNC_OFF).never(Rule.SYNC_NAMES_OFF);
+        cycle = cycle.after().store(v -> v.sync(SyncState.EMPTY)).runCycle();
+        cycle.goes(Rule.SYNC_NAMES_OFF, Rule.LEADS);
+        cycle.after().runCycle().goes(Rule.LEADS);
     }
 
     @Test
-    void names_that_could_not_be_cleared_are_cleared_in_the_next_turn() {
-        Turn turn =
+    void a_failure_to_clear_the_setting_is_retried_in_the_next_cycle() {
+        CycleResult cycle =
                 switchedOff()
                         .orderEnds(Rule.SYNC_NAMES_OFF, new OrderResult.Failed("disk full"))
-                        .turn();
-        turn.goes(Rule.SYNC_OFF, Rule.SYNC_NAMES_OFF, Rule.LEADS);
-        turn.after()
+                        .runCycle();
+        cycle.goes(Rule.SYNC_OFF, Rule.SYNC_NAMES_OFF, Rule.LEADS);
+        cycle.after()
                 .orderEnds(Rule.SYNC_NAMES_OFF, OrderResult.DONE)
-                .turn()
+                .runCycle()
                 .goes(Rule.SYNC_NAMES_OFF, Rule.LEADS);
     }
 
     @Test
     void switching_off_leaves_what_the_user_set() {
-        Turn turn =
+        CycleResult cycle =
                 given().config(
                                 "postgresql",
                                 Map.of(
@@ -282,8 +282,8 @@ class SyncRulesTest {
                         .iLead()
                         .sync("a", "b", 0)
                         .primary(1, 1000, "b", B_SYNC)
-                        .turn();
-        assertThat(turn.ordered(Rule.SYNC_NAMES_OFF))
+                        .runCycle();
+        assertThat(cycle.ordered(Rule.SYNC_NAMES_OFF))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("mine"));
     }
 
@@ -295,29 +295,29 @@ class SyncRulesTest {
 
     @Test
     void without_other_members_the_key_names_the_new_leader_alone() {
-        Turn turn = heir(priority().sync("b", "ac", 0)).without("b").without("c").turn();
-        turn.goes(Rule.SYNC_KEY_BEFORE_PROMOTION, Rule.SYNC_NAMES_BEFORE_PROMOTION, Rule.PROMOTE);
-        assertThat(turn.wrote(Rule.SYNC_KEY_BEFORE_PROMOTION))
+        CycleResult cycle = heir(priority().sync("b", "ac", 0)).without("b").without("c").runCycle();
+        cycle.goes(Rule.SYNC_KEY_BEFORE_PROMOTION, Rule.SYNC_NAMES_BEFORE_PROMOTION, Rule.PROMOTE);
+        assertThat(cycle.wrote(Rule.SYNC_KEY_BEFORE_PROMOTION))
                 .isEqualTo(new DcsEntry.Sync(SyncState.of(Given.A, Set.of(), 0)));
-        assertThat(turn.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
+        assertThat(cycle.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys(""));
     }
 
     @Test
-    void in_strict_mode_commits_wait_for_the_others_from_the_first_on() {
-        Turn turn =
-                heir(priority().config("synchronous_mode_strict", true).sync("b", "ac", 0)).turn();
-        assertThat(turn.wrote(Rule.SYNC_KEY_BEFORE_PROMOTION))
+    void in_strict_mode_the_first_commit_already_waits_for_the_other_members() {
+        CycleResult cycle =
+                heir(priority().config("synchronous_mode_strict", true).sync("b", "ac", 0)).runCycle();
+        assertThat(cycle.wrote(Rule.SYNC_KEY_BEFORE_PROMOTION))
                 .isEqualTo(new DcsEntry.Sync(SyncState.of(Given.A, members("bc"), 0)));
-        assertThat(turn.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
+        assertThat(cycle.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("2 (b,c)"));
     }
 
     @Test
-    void in_strict_mode_without_others_commits_wait_for_a_name_that_nobody_has() {
-        Turn turn =
-                heir(priority().config("synchronous_mode_strict", true).sync("a", "", 0)).turn();
-        assertThat(turn.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
+    void in_strict_mode_without_other_members_commits_wait_for_the_placeholder_name() {
+        CycleResult cycle =
+                heir(priority().config("synchronous_mode_strict", true).sync("a", "", 0)).runCycle();
+        assertThat(cycle.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys(MemberName.RESERVED));
     }
 
@@ -325,42 +325,42 @@ class SyncRulesTest {
     void a_key_that_somebody_else_changed_postpones_the_promotion() {
         heir(priority().sync("b", "a", 0))
                 .refuses(Rule.SYNC_KEY_BEFORE_PROMOTION)
-                .turn()
+                .runCycle()
                 .goes(Rule.SYNC_KEY_BEFORE_PROMOTION, Rule.SYNC_KEY_CHANGED);
     }
 
     @Test
     void in_quorum_mode_the_key_and_the_setting_are_as_strict_as_before() {
-        Turn turn = heir(quorum().sync("b", "ac", 1)).turn();
-        turn.goes(Rule.SYNC_KEY_BEFORE_PROMOTION, Rule.SYNC_NAMES_BEFORE_PROMOTION, Rule.PROMOTE);
-        assertThat(turn.wrote(Rule.SYNC_KEY_BEFORE_PROMOTION))
+        CycleResult cycle = heir(quorum().sync("b", "ac", 1)).runCycle();
+        cycle.goes(Rule.SYNC_KEY_BEFORE_PROMOTION, Rule.SYNC_NAMES_BEFORE_PROMOTION, Rule.PROMOTE);
+        assertThat(cycle.wrote(Rule.SYNC_KEY_BEFORE_PROMOTION))
                 .isEqualTo(new DcsEntry.Sync(SyncState.of(Given.A, members("bc"), 1)));
-        assertThat(turn.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
+        assertThat(cycle.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("ANY 1 (b,c)"));
     }
 
     @Test
-    void in_quorum_mode_a_key_that_nobody_has_made_or_that_is_mine_stays() {
-        heir(quorum().sync("a", "bc", 1)).turn().never(Rule.SYNC_KEY_BEFORE_PROMOTION);
-        heir(quorum()).turn().never(Rule.SYNC_KEY_BEFORE_PROMOTION).ends(Rule.PROMOTE);
+    void in_quorum_mode_a_missing_key_or_one_that_names_this_leader_is_left_unchanged() {
+        heir(quorum().sync("a", "bc", 1)).runCycle().never(Rule.SYNC_KEY_BEFORE_PROMOTION);
+        heir(quorum()).runCycle().never(Rule.SYNC_KEY_BEFORE_PROMOTION).ends(Rule.PROMOTE);
     }
 
     @Test
-    void a_setting_that_can_not_be_made_ready_gives_the_lease_back() {
-        Turn turn =
+    void the_lease_is_released_if_the_setting_cannot_be_applied_before_promotion() {
+        CycleResult cycle =
                 heir(quorum().sync("b", "ac", 1))
                         .orderEnds(
                                 Rule.SYNC_NAMES_BEFORE_PROMOTION,
                                 new OrderResult.Failed("disk full"))
-                        .turn();
-        turn.passes(Rule.SYNC_NAMES_NOT_SET)
+                        .runCycle();
+        cycle.passes(Rule.SYNC_NAMES_NOT_SET)
                 .never(Rule.PROMOTE)
                 .ends(Rule.RACE_AFTER_FAILED_PROMOTE);
     }
 
     @Test
     void without_synchronous_replication_the_users_own_setting_is_kept() {
-        Turn turn =
+        CycleResult cycle =
                 heir(given().config(
                                         "postgresql",
                                         Map.of(
@@ -369,10 +369,10 @@ class SyncRulesTest {
                                                 "parameters",
                                                 Map.of("synchronous_standby_names", "mine")))
                                 .iLead())
-                        .turn();
-        assertThat(turn.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
+                        .runCycle();
+        assertThat(cycle.ordered(Rule.SYNC_NAMES_BEFORE_PROMOTION))
                 .isEqualTo(new PostgresOrder.SetSynchronousStandbys("mine"));
-        turn.ends(Rule.PROMOTE);
+        cycle.ends(Rule.PROMOTE);
     }
 
     // ---- who may be synchronous
@@ -405,7 +405,7 @@ class SyncRulesTest {
     }
 
     @Test
-    void members_tagged_nosync_or_of_priority_0_are_not() {
+    void members_tagged_nosync_or_with_sync_priority_0_are_not_synchronous() {
         Given g = streams(sender("b", "sync", 1000), sender("c", "async", 1000));
         g.member("b", m -> m.tags(new Tags(Map.of("nosync", true))));
         assertThat(active(g, true, 1)).containsExactly(Given.C);
@@ -414,7 +414,7 @@ class SyncRulesTest {
     }
 
     @Test
-    void who_is_synchronous_stays_so_unless_another_has_a_higher_priority() {
+    void a_synchronous_standby_stays_unless_another_has_a_higher_priority() {
         Given g = streams(sender("b", "async", 2000), sender("c", "sync", 1000));
         assertThat(active(g, false, 1)).containsExactly(Given.C);
         g.member("b", m -> m.tags(new Tags(Map.of("sync_priority", 2))));
@@ -422,7 +422,7 @@ class SyncRulesTest {
     }
 
     @Test
-    void the_furthest_of_equals_is_chosen() {
+    void the_most_advanced_of_otherwise_equal_standbys_is_chosen() {
         Given g = streams(sender("b", "async", 999), sender("c", "async", 1000));
         assertThat(active(g, false, 1)).containsExactly(Given.C);
         assertThat(active(g, false, 2)).containsExactly(Given.B, Given.C);
@@ -438,7 +438,7 @@ class SyncRulesTest {
     }
 
     @Test
-    void a_member_behind_another_that_streams_is_not_synchronous() {
+    void a_cascading_standby_whose_upstream_streams_is_not_synchronous() {
         Given g = streams(sender("b", "async", 1000), sender("c", "async", 1000));
         g.member("c", m -> m.tags(new Tags(Map.of("replicatefrom", "b"))));
         assertThat(active(g, true, 1)).containsExactly(Given.B);
@@ -461,7 +461,7 @@ class SyncRulesTest {
     }
 
     @Test
-    void the_position_that_counts_depends_on_synchronous_commit() {
+    void the_compared_position_depends_on_synchronous_commit() {
         WalSender b =
                 new WalSender(
                         "b", "r", null, "streaming", "sync", 1, Lsn.of(900), null, Lsn.of(700));

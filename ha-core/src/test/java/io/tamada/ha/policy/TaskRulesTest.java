@@ -1,6 +1,6 @@
 package io.tamada.ha.policy;
 
-import static io.tamada.ha.policy.Answers.standbyAt;
+import static io.tamada.ha.policy.PeerAnswerBuilder.standbyAt;
 import static io.tamada.ha.policy.Given.given;
 import static io.tamada.ha.policy.Given.standby;
 import static io.tamada.ha.policy.Given.upstreamOf;
@@ -40,19 +40,19 @@ class TaskRulesTest {
         given().iLead()
                 .primary()
                 .running(new PostgresTask.Restart(null, Duration.ofMinutes(5)))
-                .turn()
+                .runCycle()
                 .goes(Rule.KEEPS_LEASE_DURING_TASK);
     }
 
     @Test
-    void crash_recovery_that_takes_too_long_is_cut_short() {
+    void crash_recovery_that_takes_too_long_is_cancelled() {
         Given g =
                 given().iLead()
                         .down(Given.shutDown())
                         .running(new PostgresTask.CrashRecovery(), Duration.ofSeconds(301), false);
-        g.turn().cancels(Rule.CRASH_RECOVERY_TOO_SLOW);
+        g.runCycle().cancels(Rule.CRASH_RECOVERY_TOO_SLOW);
         g.running(new PostgresTask.CrashRecovery(), Duration.ofSeconds(301), true)
-                .turn()
+                .runCycle()
                 .goes(Rule.KEEPS_LEASE_DURING_TASK);
     }
 
@@ -66,21 +66,21 @@ class TaskRulesTest {
 
     @Test
     void the_lease_is_kept_until_the_shutdown_checkpoint_is_written() {
-        handingOver().primary().turn().goes(Rule.STOPS_TO_HAND_OVER);
+        handingOver().primary().runCycle().goes(Rule.STOPS_TO_HAND_OVER);
         handingOver()
                 .stoppingPrimary(Given.control(ControlData.State.SHUTTING_DOWN, 1))
-                .turn()
+                .runCycle()
                 .goes(Rule.STOPS_TO_HAND_OVER);
     }
 
     @Test
-    void the_lease_is_given_back_as_soon_as_the_candidate_has_the_shutdown_checkpoint() {
-        Turn turn =
-                handingOver().stoppingPrimary(Given.shutDown()).peer("b", standbyAt(1100)).turn();
-        turn.goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_EARLY, Rule.TASK_RUNS);
-        assertThat(turn.coordinated(Rule.RELEASE_EARLY))
+    void the_lease_is_released_as_soon_as_the_candidate_has_the_shutdown_checkpoint() {
+        CycleResult cycle =
+                handingOver().stoppingPrimary(Given.shutDown()).peer("b", standbyAt(1100)).runCycle();
+        cycle.goes(Rule.ASK_SUCCESSORS, Rule.RELEASE_EARLY, Rule.TASK_RUNS);
+        assertThat(cycle.coordinated(Rule.RELEASE_EARLY))
                 .isEqualTo(new CoordinationStep.Release(Lsn.of(990)));
-        assertThat(turn.memory().steppingDown())
+        assertThat(cycle.memory().steppingDown())
                 .extracting(SteppingDown::releasedAtNanos)
                 .isNotNull();
     }
@@ -91,7 +91,7 @@ class TaskRulesTest {
                 .stoppingPrimary(Given.shutDown())
                 .peer("b", standbyAt(999))
                 .peer("c", standbyAt(1000))
-                .turn()
+                .runCycle()
                 .goes(Rule.ASK_SUCCESSORS, Rule.STOPS_TO_HAND_OVER);
     }
 
@@ -101,39 +101,39 @@ class TaskRulesTest {
                 .stoppingPrimary(Given.shutDown())
                 .running(new Stop(Stop.Mode.FAST, true, null, Stop.Reason.DEMOTE_CLUSTER))
                 .peer("b", standbyAt(1000))
-                .turn()
+                .runCycle()
                 .goes(Rule.STOPS_TO_HAND_OVER);
     }
 
     // ---- without
 
     @Test
-    void a_task_of_a_member_that_does_not_lead_runs_on() {
-        given().noData().running(CLONE).turn().goes(Rule.TASK_RUNS);
+    void a_task_keeps_running_on_a_member_that_is_not_the_leader() {
+        given().noData().running(CLONE).runCycle().goes(Rule.TASK_RUNS);
         given().noData()
                 .leader(null)
                 .running(CLONE)
                 .remember(m -> m.bootstrap = BootstrapState.Phase.CREATING)
-                .turn()
+                .runCycle()
                 .goes(Rule.TASK_RUNS);
     }
 
     @Test
-    void a_promotion_without_the_lease_is_cut_short() {
+    void a_promotion_without_the_lease_is_cancelled() {
         Given g =
                 given().leader("b")
                         .postgres(standby(1, 1000, Upstream.none(), null))
                         .running(promote());
-        Turn turn = g.turn();
-        turn.cancels(Rule.LOST_LEASE_BEFORE_PROMOTE);
-        assertThat(turn.memory().rewind()).isEqualTo(new RewindState.Check());
+        CycleResult cycle = g.runCycle();
+        cycle.cancels(Rule.LOST_LEASE_BEFORE_PROMOTE);
+        assertThat(cycle.memory().rewind()).isEqualTo(new RewindState.Check());
     }
 
     @Test
-    void a_promotion_that_could_not_be_cut_short_any_more_is_stopped_by_force() {
+    void a_promotion_that_was_cancelled_too_late_is_stopped_by_force() {
         given().primary()
                 .running(promote(), Duration.ofSeconds(5), true)
-                .turn()
+                .runCycle()
                 .fences(Rule.FENCE_DURING_TASK);
     }
 
@@ -141,18 +141,18 @@ class TaskRulesTest {
     void a_primary_that_starts_or_restarts_without_the_lease_is_stopped_by_force() {
         given().starting(false, Duration.ZERO)
                 .running(new PostgresTask.StartPrimary(Duration.ofMinutes(5)))
-                .turn()
+                .runCycle()
                 .fences(Rule.FENCE_DURING_TASK);
         given().primary()
                 .running(new PostgresTask.Restart(null, Duration.ofMinutes(5)))
-                .turn()
+                .runCycle()
                 .fences(Rule.FENCE_DURING_TASK);
     }
 
     @Test
     void a_primary_that_writes_its_checkpoint_before_the_stop_and_loses_the_lease_is_stopped() {
-        given().primary().running(SWITCHOVER).turn().fences(Rule.FENCE_DURING_TASK);
-        given().stoppingPrimary(Given.shutDown()).running(SWITCHOVER).turn().goes(Rule.TASK_RUNS);
+        given().primary().running(SWITCHOVER).runCycle().fences(Rule.FENCE_DURING_TASK);
+        given().stoppingPrimary(Given.shutDown()).running(SWITCHOVER).runCycle().goes(Rule.TASK_RUNS);
     }
 
     @Test
@@ -160,43 +160,43 @@ class TaskRulesTest {
         given().paused()
                 .primary()
                 .running(new PostgresTask.Restart(null, Duration.ofMinutes(5)))
-                .turn()
+                .runCycle()
                 .goes(Rule.TASK_RUNS);
     }
 
     // ---- other requests
 
     @Test
-    void other_requests_are_refused_meanwhile() {
+    void other_requests_are_refused_while_a_task_runs() {
         given().running(CLONE)
                 .request(new OperatorRequest.Restart(RestartFilter.NONE))
-                .turn()
+                .runCycle()
                 .answers(Rule.BUSY_WITH_ANOTHER);
         given().running(CLONE)
                 .request(new OperatorRequest.Reinitialize(false, false))
-                .turn()
+                .runCycle()
                 .answers(Rule.BUSY_WITH_ANOTHER);
     }
 
     @Test
-    void a_forced_reinitialize_cuts_the_task_short() {
+    void a_forced_reinitialize_cancels_the_task() {
         Given g = given().running(CLONE).request(new OperatorRequest.Reinitialize(true, false));
-        g.turn().cancels(Rule.CANCEL_FOR_REINITIALIZE);
-        g.running(CLONE, Duration.ofSeconds(1), true).turn().goes(Rule.TASK_RUNS);
+        g.runCycle().cancels(Rule.CANCEL_FOR_REINITIALIZE);
+        g.running(CLONE, Duration.ofSeconds(1), true).runCycle().goes(Rule.TASK_RUNS);
     }
 
     @Test
-    void a_leaders_task_is_never_cut_short_for_a_reinitialize() {
+    void a_leaders_task_is_never_cancelled_for_a_reinitialize() {
         given().iLead()
                 .postgres(standby(1, 1000, Upstream.none(), null))
                 .running(promote())
                 .request(new OperatorRequest.Reinitialize(true, false))
-                .turn()
+                .runCycle()
                 .answers(Rule.BUSY_WITH_ANOTHER);
         given().leader(null)
                 .running(CLONE)
                 .request(new OperatorRequest.Reinitialize(true, false))
-                .turn()
+                .runCycle()
                 .answers(Rule.BUSY_WITH_ANOTHER);
     }
 }

@@ -68,7 +68,7 @@ class UpgradeRulesTest {
     }
 
     private static UpgradeRecord upgraded(Role mine) {
-        return opening(mine).in(Phase.UPGRADED).with(B, Progress.LINKED).with(C, Progress.LINKED);
+        return opening(mine).withPhase(Phase.UPGRADED).with(B, Progress.LINKED).with(C, Progress.LINKED);
     }
 
     private static LocalState at(Stage stage) {
@@ -99,16 +99,16 @@ class UpgradeRulesTest {
     @Test
     void the_leader_prepares_while_it_serves_and_then_converts() {
         Given a = given().iLead().primary().upgrade(begun(Role.LEADER));
-        a.turn().ends(Rule.UPGRADE_PREPARE);
-        a.step(UpgradeTask.PREPARE, null).turn().holds(Rule.LEADS);
+        a.runCycle().ends(Rule.UPGRADE_PREPARE);
+        a.step(UpgradeTask.PREPARE, null).runCycle().holds(Rule.LEADS);
         a.step(UpgradeTask.PREPARE, DONE)
                 .local(at(Stage.PREPARED))
-                .turn()
+                .runCycle()
                 .goes(Rule.UPGRADE_ADVANCES, Rule.UPGRADE_STOPS_OLD);
-        a.down(Given.shutDown()).turn().goes(Rule.UPGRADE_PARK);
-        a.local(at(Stage.PARKED)).turn().goes(Rule.UPGRADE_ADVANCES, Rule.UPGRADE_CONVERT);
-        a.local(at(Stage.SWAPPING)).turn().goes(Rule.UPGRADE_SWAP);
-        a.local(at(Stage.SWAPPED)).turn().holds(Rule.MAJOR_UPGRADE).because("[b] to replay");
+        a.down(Given.shutDown()).runCycle().goes(Rule.UPGRADE_PARK);
+        a.local(at(Stage.PARKED)).runCycle().goes(Rule.UPGRADE_ADVANCES, Rule.UPGRADE_CONVERT);
+        a.local(at(Stage.SWAPPING)).runCycle().goes(Rule.UPGRADE_SWAP);
+        a.local(at(Stage.SWAPPED)).runCycle().holds(Rule.MAJOR_UPGRADE).because("[b] to replay");
     }
 
     @Test
@@ -118,24 +118,24 @@ class UpgradeRulesTest {
                         .iLead()
                         .history(500)
                         .store(v -> v.initialized(OLD));
-        a.turn().passes(Rule.UPGRADE_SWITCHES_KEY).ends(Rule.UPGRADE_ANNOUNCE);
+        a.runCycle().passes(Rule.UPGRADE_SWITCHES_KEY).ends(Rule.UPGRADE_ANNOUNCE);
         assertThat(a.view.systemId()).isEqualTo(NEW);
         assertThat(a.view.history()).isNull();
-        a.step(UpgradeTask.ANNOUNCE, DONE).turn().goes(Rule.GUARD, Rule.UPGRADE_STARTS_PRIMARY);
-        a.primary().turn().goes(Rule.UPGRADE_ADVANCES, Rule.UPGRADE_JOIN);
-        a.local(at(Stage.JOINED)).turn().holds(Rule.UPGRADE_RESUMES_FAILOVER);
-        a.turn().ends(Rule.UPGRADE_COMMIT);
+        a.step(UpgradeTask.ANNOUNCE, DONE).runCycle().goes(Rule.GUARD, Rule.UPGRADE_STARTS_PRIMARY);
+        a.primary().runCycle().goes(Rule.UPGRADE_ADVANCES, Rule.UPGRADE_JOIN);
+        a.local(at(Stage.JOINED)).runCycle().holds(Rule.UPGRADE_RESUMES_FAILOVER);
+        a.runCycle().ends(Rule.UPGRADE_COMMIT);
         a.step(UpgradeTask.COMMIT, new TaskResult.Succeeded("0/10"))
-                .turn()
+                .runCycle()
                 .goes(Rule.UPGRADE_REPORTS, Rule.UPGRADE_FREE);
-        a.step(UpgradeTask.FREE, DONE).turn().goes(Rule.UPGRADE_ANALYZE);
+        a.step(UpgradeTask.FREE, DONE).runCycle().goes(Rule.UPGRADE_ANALYZE);
     }
 
     @Test
     void a_failed_hook_rolls_back_without_loss() {
         Given a = stopped(opening(Role.LEADER), Stage.SWAPPED).iLead();
         a.step(UpgradeTask.ANNOUNCE, FAILED)
-                .turn()
+                .runCycle()
                 .passes(Rule.UPGRADE_ABANDONED)
                 .ends(Rule.UPGRADE_RESTORE);
         assertThat(record(a).note()).contains("no space");
@@ -143,12 +143,12 @@ class UpgradeRulesTest {
     }
 
     @Test
-    void a_pause_gives_up_a_conversion() {
+    void a_pause_rolls_back_a_conversion() {
         stopped(begun(Role.LEADER).converting(SHUTDOWN), Stage.BUILDING)
                 .iLead()
                 .paused()
                 .step(UpgradeTask.CONVERT, null)
-                .turn()
+                .runCycle()
                 .goes(Rule.UPGRADE_ABANDONED, Rule.UPGRADE_CANCELS);
     }
 
@@ -157,7 +157,7 @@ class UpgradeRulesTest {
         stopped(opening(Role.LEADER), Stage.SWAPPED)
                 .primary()
                 .leader(null)
-                .turn()
+                .runCycle()
                 .fences(Rule.FENCE_WITHOUT_LEASE);
     }
 
@@ -170,30 +170,30 @@ class UpgradeRulesTest {
                 .failsafe("a", "b")
                 .consents("b")
                 .storeSilent()
-                .turn()
+                .runCycle()
                 .holds(Rule.LEADS_BY_CONSENT);
     }
 
     @Test
     void parked_data_is_never_started_without_the_dcs_or_the_record() {
-        stopped(upgraded(Role.HOLD), Stage.PARKED).storeSilent().turn().goes(Rule.MAJOR_UPGRADE);
+        stopped(upgraded(Role.HOLD), Stage.PARKED).storeSilent().runCycle().goes(Rule.MAJOR_UPGRADE);
         given().down(Given.shutDown())
                 .local(at(Stage.PARKED))
                 .leader(null)
-                .turn()
+                .runCycle()
                 .goes(Rule.MAJOR_UPGRADE)
                 .because("no record");
     }
 
     @Test
-    void a_vanished_key_is_waited_out_while_the_old_primary_may_run() {
-        Given a = given().upgrade(begun(Role.LINK).in(Phase.STOPPING)).leader(null);
-        a.turn().goes(Rule.MAJOR_UPGRADE);
-        after(TTL, a).turn().passes(Rule.UPGRADE_ABANDONED);
+    void a_vanished_leader_key_causes_no_rollback_while_the_old_primary_may_run() {
+        Given a = given().upgrade(begun(Role.LINK).withPhase(Phase.STOPPING)).leader(null);
+        a.runCycle().goes(Rule.MAJOR_UPGRADE);
+        after(TTL, a).runCycle().passes(Rule.UPGRADE_ABANDONED);
     }
 
     @Test
-    void strict_mode_opens_only_with_a_standby_that_can_follow_at_once() {
+    void strict_mode_starts_the_new_primary_only_with_a_standby_that_can_follow_at_once() {
         Given a =
                 stopped(
                                 begun(Role.LEADER).converting(SHUTDOWN).with(B, Progress.PARKED),
@@ -201,8 +201,8 @@ class UpgradeRulesTest {
                         .iLead()
                         .config("synchronous_mode", true)
                         .config("synchronous_mode_strict", true);
-        a.turn().goes(Rule.MAJOR_UPGRADE);
-        after(Duration.ofMinutes(1), a).iLead().turn().passes(Rule.UPGRADE_ABANDONED);
+        a.runCycle().goes(Rule.MAJOR_UPGRADE);
+        after(Duration.ofMinutes(1), a).iLead().runCycle().passes(Rule.UPGRADE_ABANDONED);
         assertThat(record(a).note()).startsWith("[c] did not stop");
     }
 
@@ -211,42 +211,42 @@ class UpgradeRulesTest {
         Given a =
                 stopped(upgraded(Role.LINK).committed(Lsn.of(1)), Stage.PARKED)
                         .member("b", m -> m.state(PostgresState.RUNNING));
-        a.turn().goes(Rule.UPGRADE_REPORTS, Rule.UPGRADE_LINK);
-        a.step(UpgradeTask.LINK, FAILED).turn().goes(Rule.UPGRADE_SET_ASIDE);
+        a.runCycle().goes(Rule.UPGRADE_REPORTS, Rule.UPGRADE_LINK);
+        a.step(UpgradeTask.LINK, FAILED).runCycle().goes(Rule.UPGRADE_SET_ASIDE);
     }
 
     @Test
     void the_held_standby_gives_up_its_wal_when_that_exceeds_the_plan() {
         Given a = stopped(upgraded(Role.HOLD), Stage.PARKED);
-        assertThat(a.optime(1400).turn().memory().upgrade().activity().kind())
+        assertThat(a.optime(1400).runCycle().memory().upgrade().activity().kind())
                 .isEqualTo(UpgradeState.Activity.Kind.HELD);
-        assertThat(a.optime(1401).turn().memory().upgrade().activity().kind())
+        assertThat(a.optime(1401).runCycle().memory().upgrade().activity().kind())
                 .isEqualTo(UpgradeState.Activity.Kind.HELD_WITHOUT_WAL);
     }
 
     @Test
     void a_pause_is_no_stall_for_the_held_standby() {
         Given a = stopped(upgraded(Role.HOLD), Stage.PARKED).paused();
-        a.turn();
-        assertThat(after(Duration.ofHours(1), a).turn().memory().upgrade().problems(a.now))
+        a.runCycle();
+        assertThat(after(Duration.ofHours(1), a).runCycle().memory().upgrade().problems(a.now))
                 .extracting(Finding::code)
                 .containsExactly(UpgradeRecord.UNFINISHED);
     }
 
     @Test
     void intact_old_data_stays_until_a_new_commit_is_replayed() {
-        UpgradeRecord finished = upgraded(Role.CLONE).in(Phase.FINISHED);
+        UpgradeRecord finished = upgraded(Role.CLONE).withPhase(Phase.FINISHED);
         Given a = given().local(at("second", Stage.JOINED, false));
-        a.upgrade(finished.committed(Lsn.of(1001))).turn().never(Rule.UPGRADE_CLEAN_UP);
-        a.upgrade(finished.committed(Lsn.of(1000))).turn().ends(Rule.UPGRADE_CLEAN_UP);
+        a.upgrade(finished.committed(Lsn.of(1001))).runCycle().never(Rule.UPGRADE_CLEAN_UP);
+        a.upgrade(finished.committed(Lsn.of(1000))).runCycle().ends(Rule.UPGRADE_CLEAN_UP);
     }
 
     @Test
     void the_leader_stops_before_it_gives_way_to_a_successor() {
         Given a = stopped(upgraded(Role.LEADER).revertingTo(B, ""), Stage.JOINED).iLead().primary();
-        a.turn().goes(Rule.UPGRADE_STOPS);
+        a.runCycle().goes(Rule.UPGRADE_STOPS);
         a.down(Given.shutDown())
-                .turn()
+                .runCycle()
                 .goes(Rule.UPGRADE_RELEASES, Rule.UPGRADE_REPORTS, Rule.MAJOR_UPGRADE);
     }
 
@@ -254,27 +254,27 @@ class UpgradeRulesTest {
     void a_rollback_waits_for_a_primary_that_a_majority_may_keep_running() {
         UpgradeRecord reverting = upgraded(Role.HOLD).revertingTo(A, "");
         Given a = stopped(reverting, Stage.PARKED).majorityOf("a", "b", "c").leader(null);
-        a.turn();
-        after(Duration.ofDays(1), a).turn().goes(Rule.MAJOR_UPGRADE);
-        a.upgrade(reverting.with(C, Progress.STOPPED)).turn().goes(Rule.MAJOR_UPGRADE);
-        after(TTL, a).turn().passes(Rule.UPGRADE_ACQUIRES);
-        a.turn().ends(Rule.UPGRADE_ANNOUNCE);
-        a.step(UpgradeTask.ANNOUNCE, DONE).turn().ends(Rule.UPGRADE_STARTS_SUCCESSOR);
+        a.runCycle();
+        after(Duration.ofDays(1), a).runCycle().goes(Rule.MAJOR_UPGRADE);
+        a.upgrade(reverting.with(C, Progress.STOPPED)).runCycle().goes(Rule.MAJOR_UPGRADE);
+        after(TTL, a).runCycle().passes(Rule.UPGRADE_ACQUIRES);
+        a.runCycle().ends(Rule.UPGRADE_ANNOUNCE);
+        a.step(UpgradeTask.ANNOUNCE, DONE).runCycle().ends(Rule.UPGRADE_STARTS_SUCCESSOR);
         a.postgres(Given.standby(1, 1000, Upstream.none(), null))
-                .turn()
+                .runCycle()
                 .ends(Rule.UPGRADE_PROMOTES);
-        a.primary().turn().goes(Rule.UPGRADE_ADVANCES, Rule.UPGRADE_DISCARD);
+        a.primary().runCycle().goes(Rule.UPGRADE_ADVANCES, Rule.UPGRADE_DISCARD);
     }
 
     @Test
-    void after_a_pause_an_expired_lease_proves_nothing() {
+    void after_a_pause_an_expired_lease_does_not_prove_that_a_server_has_stopped() {
         Given a =
                 stopped(upgraded(Role.HOLD).revertingTo(A, ""), Stage.PARKED).leader(null).paused();
-        a.turn();
-        after(Duration.ofDays(1), a).turn().goes(Rule.MAJOR_UPGRADE).because("resume");
-        a.config("pause", false).turn().goes(Rule.MAJOR_UPGRADE).because("unfenced");
+        a.runCycle();
+        after(Duration.ofDays(1), a).runCycle().goes(Rule.MAJOR_UPGRADE).because("resume");
+        a.config("pause", false).runCycle().goes(Rule.MAJOR_UPGRADE).because("unfenced");
         a.upgrade(record(a).with(B, Progress.STOPPED).with(C, Progress.STOPPED))
-                .turn()
+                .runCycle()
                 .passes(Rule.UPGRADE_ACQUIRES);
     }
 
@@ -282,15 +282,15 @@ class UpgradeRulesTest {
     void upgraded_data_stays_in_place_until_there_is_a_primary_to_clone() {
         stopped(upgraded(Role.LINK).revertingTo(C, "").takenOver(), Stage.JOINED)
                 .leader(null)
-                .turn()
+                .runCycle()
                 .goes(Rule.MAJOR_UPGRADE);
     }
 
     @Test
-    void a_successor_brings_its_kept_data_back() {
+    void a_successor_restores_its_old_data() {
         stopped(upgraded(Role.LINK).resumingWith(A), Stage.NONE)
                 .local(LocalState.of(null, null))
-                .turn()
+                .runCycle()
                 .goes(Rule.UPGRADE_RECOVER);
     }
 
@@ -298,7 +298,7 @@ class UpgradeRulesTest {
     void a_later_attempt_shows_that_an_earlier_one_was_rolled_back() {
         stopped(begun(Role.LINK), Stage.JOINED)
                 .local(at("first", Stage.JOINED, true))
-                .turn()
+                .runCycle()
                 .goes(Rule.UPGRADE_RESTORE);
     }
 
@@ -306,7 +306,7 @@ class UpgradeRulesTest {
     void the_files_of_a_removed_cluster_are_forgotten_before_a_bootstrap() {
         given().postgres(new LocalPostgres.NoData(null))
                 .orphaned()
-                .turn()
+                .runCycle()
                 .goes(Rule.UPGRADE_FORGET);
     }
 
@@ -326,12 +326,12 @@ class UpgradeRulesTest {
                                     .postgres(new LocalPostgres.NoData(null))
                                     .upgrade(record)
                                     .local(local)
-                                    .turn()
+                                    .runCycle()
                                     .holds(Rule.WAIT_FOR_BOOTSTRAP)
                                     .after();
                     assertThat(
                                     after(Duration.ofMinutes(1), a)
-                                            .turn()
+                                            .runCycle()
                                             .memory()
                                             .upgrade()
                                             .problems(a.now)
@@ -362,20 +362,20 @@ class UpgradeRulesTest {
                 .nobodyLeads()
                 .peerWithoutData("c")
                 .consents("c")
-                .turn()
+                .runCycle()
                 .passes(Rule.ASK_VOTES)
                 .never(Rule.TOO_FEW_VOTES);
     }
 
     @Test
-    void the_advice_of_the_check_outlasts_the_analysis() {
-        UpgradeRecord record = upgraded(Role.LEADER).advising("reindex");
+    void the_advice_of_the_check_is_kept_after_the_analysis() {
+        UpgradeRecord record = upgraded(Role.LEADER).withAdvice("reindex");
         assertThat(record.analyzed("").note()).isEqualTo("reindex");
         assertThat(record.analyzed("update").note()).isEqualTo("reindex; update");
     }
 
     @Test
-    void the_record_survives_the_dcs() {
+    void the_upgrade_record_is_read_back_unchanged_from_the_dcs() {
         UpgradeRecord record =
                 upgraded(Role.HOLD)
                         .analyzed("advice")

@@ -11,7 +11,7 @@ class PlatformThreadsTest {
     private static final InheritableThreadLocal<String> TENANT = new InheritableThreadLocal<>();
 
     @Test
-    void aThreadInheritsOnlyTheContextClassLoader() throws Exception {
+    void a_thread_inherits_only_the_context_class_loader() throws Exception {
         ClassLoader loader = new ClassLoader(null) {};
         ThreadGroup background = new ThreadGroup("background");
         background.setMaxPriority(Thread.MIN_PRIORITY);
@@ -38,7 +38,7 @@ class PlatformThreadsTest {
     }
 
     @Test
-    void theCallerRunsATaskForWhichThereIsNoThread() throws Exception {
+    void the_caller_runs_a_task_for_which_there_is_no_thread() throws Exception {
         try (ExecutorService pool =
                 PlatformThreads.pool(_ -> {
                     throw new OutOfMemoryError("unable to create native thread");

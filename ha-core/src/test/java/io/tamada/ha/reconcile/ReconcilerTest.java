@@ -39,13 +39,13 @@ class ReconcilerTest {
                     GRACE,
                     "free the port");
 
-    private boolean reconcile(Reconciler.Order order) throws InterruptedException {
+    private boolean reconcile(Reconciler.Correction order) throws InterruptedException {
         return ports.reconcile(
                 "port", () -> actual == wanted ? null : "the port is not " + wanted, order);
     }
 
     @Test
-    void anOrderCountsWhenItsEffectIsObserved() throws Exception {
+    void a_correction_succeeds_only_when_its_effect_is_observed() throws Exception {
         assertThat(reconcile(() -> null)).isFalse();
         now = GRACE;
         assertThat(ports.problems())
@@ -61,7 +61,7 @@ class ReconcilerTest {
     }
 
     @Test
-    void aDifferenceThatLastsIsReportedWithTheLastError() throws Exception {
+    void a_difference_that_lasts_is_reported_with_the_last_error() throws Exception {
         reconcile(() -> "refused");
         now = GRACE.minusSeconds(1);
         reconcile(() -> {
@@ -78,7 +78,7 @@ class ReconcilerTest {
     }
 
     @Test
-    void theDelayGrowsUpToALimit() throws Exception {
+    void the_delay_grows_up_to_a_limit() throws Exception {
         List<Long> attempts = new ArrayList<>();
         for (; now.toSeconds() < 40; now = now.plusMillis(100)) {
             reconcile(() -> {
@@ -91,7 +91,7 @@ class ReconcilerTest {
     }
 
     @Test
-    void aNewWantedValueIsAttemptedAtOnceAndKeepsTheAge() throws Exception {
+    void a_new_wanted_value_is_attempted_at_once_and_keeps_the_age() throws Exception {
         reconcile(() -> "refused");
         now = GRACE;
         reconcile(() -> "refused");
@@ -102,7 +102,7 @@ class ReconcilerTest {
     }
 
     @Test
-    void aStateThatCannotBeReadIsNotTakenAsWanted() throws Exception {
+    void a_state_that_cannot_be_read_is_not_taken_as_wanted() throws Exception {
         Reconciler.Comparison unreadable =
                 () -> {
                     throw new IOException("connection refused");
@@ -117,7 +117,7 @@ class ReconcilerTest {
     }
 
     @Test
-    void anInterruptIsNotAFailedAttempt() {
+    void an_interrupt_is_not_a_failed_attempt() {
         assertThatThrownBy(() ->
                         reconcile(() -> {
                             throw new InterruptedException();

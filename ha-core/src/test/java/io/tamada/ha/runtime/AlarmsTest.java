@@ -175,7 +175,7 @@ class AlarmsTest {
     }
 
     @Test
-    void the_grace_begins_when_the_source_stops_calling_it_a_note() {
+    void the_grace_period_begins_when_a_finding_is_no_longer_reported_as_a_note() {
         store = new StoreAnswer.Seen(ClusterView.EMPTY);
         Finding starved = AlarmCode.STANDBY_WITHOUT_WAL.finding("no WAL", "");
         assertThat(severities(0, starved.as(Severity.NOTE))).containsExactly(Severity.NOTE);

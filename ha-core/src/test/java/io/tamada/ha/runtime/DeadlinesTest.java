@@ -43,7 +43,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void aSilentStoreLeavesTimeToAskTheOthersAndToStop() {
+    void a_dcs_timeout_leaves_time_for_failsafe_consent_and_a_stop() {
         // The last renewal and the last turn before the silence may both be ten seconds ago.
         writableFor(Duration.ofSeconds(10));
         Duration read = deadlines.store(USUAL).remaining();
@@ -57,7 +57,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void aStandbyHasTimeToAcquireTheLeaseOverASlowLink() {
+    void a_standby_has_time_to_acquire_the_lease_over_a_slow_link() {
         var fast = ClusterSettings.of(ConfigDocument.of(Map.of("profile", "fast")));
         Duration requestThroughRaftFollowerAt150Millis = Duration.ofMillis(600);
         assertThat(deadlines.acquisition(fast).remaining())
@@ -70,7 +70,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void whoeverHasTimeTakesIt() {
+    void the_full_timeout_applies_when_no_expiry_is_near() {
         assertThat(deadlines.store(USUAL).remaining()).isEqualTo(Duration.ofSeconds(5));
         writableFor(Duration.ofSeconds(30));
         assertThat(deadlines.store(USUAL).remaining()).isEqualTo(Duration.ofSeconds(5));

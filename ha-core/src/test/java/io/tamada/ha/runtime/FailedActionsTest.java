@@ -45,7 +45,7 @@ class FailedActionsTest implements TimeSource {
     }
 
     @Test
-    void whatKeepsFailingIsReportedWithItsError() {
+    void an_action_that_keeps_failing_is_reported_with_its_error() {
         assertThat(cycle(FAILING, "pod not found")).isEmpty();
         assertThat(cycle(FAILING, "pod not found")).isEmpty();
         assertThat(cycle(FAILING, "pod not found"))
@@ -58,7 +58,7 @@ class FailedActionsTest implements TimeSource {
     }
 
     @Test
-    void aCycleWithoutTheFailureEndsIt() {
+    void a_cycle_without_the_failure_ends_the_report() {
         cycle(FAILING, null);
         cycle(FAILING, null);
         assertThat(cycle(Map.of(), null)).isEmpty();

@@ -46,7 +46,7 @@ class FailsafeVoteStateTest {
     }
 
     private boolean promises(MemberName primary) {
-        return voteState.promise(ping(primary, true), LASTS) == null;
+        return voteState.giveConsent(ping(primary, true), LASTS) == null;
     }
 
     private boolean votes(MemberName candidate) {
@@ -59,7 +59,7 @@ class FailsafeVoteStateTest {
     }
 
     @Test
-    void who_lets_a_primary_go_on_votes_for_nobody_else_until_that_has_run_out() {
+    void consent_to_a_primary_blocks_votes_for_others_until_it_expires() {
         assertThat(promises(PRIMARY)).isTrue();
         assertThat(votes(CANDIDATE)).isFalse();
         assertThat(votes(ME)).isFalse();
@@ -69,7 +69,7 @@ class FailsafeVoteStateTest {
     }
 
     @Test
-    void who_has_voted_lets_nobody_else_go_on_until_that_has_run_out() {
+    void a_vote_blocks_consent_to_others_until_it_expires() {
         assertThat(votes(CANDIDATE)).isTrue();
         assertThat(promises(PRIMARY)).isFalse();
         assertThat(promises(ME)).isFalse();
@@ -79,46 +79,46 @@ class FailsafeVoteStateTest {
     }
 
     @Test
-    void several_candidates_may_have_the_vote_for_only_one_gets_the_lease() {
+    void several_candidates_can_get_a_vote_because_only_one_gets_the_lease() {
         assertThat(votes(CANDIDATE)).isTrue();
         assertThat(votes(ME)).isTrue();
     }
 
     @Test
-    void a_later_promise_does_not_take_the_place_of_an_earlier_one_to_another() {
+    void a_later_consent_does_not_replace_an_earlier_one_to_another_member() {
         assertThat(promises(PRIMARY)).isTrue();
         assertThat(promises(ME)).isTrue();
         assertThat(votes(ME)).isFalse();
     }
 
     @Test
-    void a_shorter_promise_does_not_shorten_the_one_before() {
+    void a_shorter_consent_does_not_shorten_an_earlier_one() {
         assertThat(promises(PRIMARY)).isTrue();
-        assertThat(voteState.promise(ping(PRIMARY, true), Duration.ofSeconds(1))).isNull();
+        assertThat(voteState.giveConsent(ping(PRIMARY, true), Duration.ofSeconds(1))).isNull();
         pass(Duration.ofSeconds(29));
         assertThat(votes(CANDIDATE)).isFalse();
     }
 
     @Test
-    void after_the_start_nothing_is_given_that_something_forgotten_may_forbid() {
+    void after_a_restart_votes_and_consents_wait_until_earlier_ones_have_expired() {
         FailsafeVoteState young = new FailsafeVoteState(ME, new Clock());
         pass(LASTS.minusNanos(1));
         assertThat(young.vote(new Candidacy(CANDIDATE, LASTS))).contains("just started");
-        assertThat(young.promise(ping(PRIMARY, true), LASTS)).contains("just started");
+        assertThat(young.giveConsent(ping(PRIMARY, true), LASTS)).contains("just started");
         // Where everybody has to consent no votes are given that could be forgotten.
-        assertThat(young.promise(ping(PRIMARY, false), LASTS)).isNull();
+        assertThat(young.giveConsent(ping(PRIMARY, false), LASTS)).isNull();
     }
 
     @Test
-    void who_asks_for_the_lease_lets_nobody_go_on_until_it_has_the_answer() {
+    void a_member_gives_no_consent_while_it_requests_the_lease() {
         assertThat(voteState.declareCandidacy(nanos, LASTS)).isTrue();
-        assertThat(voteState.promise(ping(PRIMARY, false), LASTS)).contains("voted for me");
+        assertThat(voteState.giveConsent(ping(PRIMARY, false), LASTS)).contains("voted for me");
         voteState.withdrawCandidacy();
-        assertThat(voteState.promise(ping(PRIMARY, false), LASTS)).isNull();
+        assertThat(voteState.giveConsent(ping(PRIMARY, false), LASTS)).isNull();
     }
 
     @Test
-    void the_lease_is_not_asked_for_when_another_was_let_go_on_since_the_decision() {
+    void the_lease_is_not_requested_if_consent_was_given_since_the_decision() {
         long decided = nanos;
         pass(Duration.ofMillis(1));
         assertThat(promises(PRIMARY)).isTrue();
@@ -127,7 +127,7 @@ class FailsafeVoteStateTest {
     }
 
     @Test
-    void the_engine_sees_the_promise_to_another_that_binds_longest() {
+    void the_engine_sees_the_consent_to_another_member_that_expires_last() {
         assertThat(voteState.promiseToAnother()).isNull();
         assertThat(promises(ME)).isTrue();
         assertThat(voteState.promiseToAnother()).isNull();
@@ -138,7 +138,7 @@ class FailsafeVoteStateTest {
     }
 
     @Test
-    void what_has_run_out_is_forgotten() {
+    void expired_commitments_are_removed() {
         assertThat(promises(PRIMARY)).isTrue();
         pass(LASTS);
         assertThat(promises(ME)).isTrue();

@@ -66,7 +66,7 @@ class LeaseRenewerTest {
         }
 
         @Override
-        public boolean needsEntitlement() {
+        public boolean needsWriteAuthority() {
             return fencedAfter == null;
         }
 
@@ -84,7 +84,7 @@ class LeaseRenewerTest {
         }
     }
 
-    private final class Server extends NoServer {
+    private final class Server extends PostgresWithoutData {
         @Override
         public boolean fence(Deadline by) {
             fencedAfter = Duration.ofNanos(nanos - START);
@@ -148,7 +148,7 @@ class LeaseRenewerTest {
                 store,
                 keeper,
                 new Server(),
-                new Nobody(),
+                new UnreachablePeers(),
                 new Guard(),
                 time,
                 Threads.platform(),
@@ -195,7 +195,7 @@ class LeaseRenewerTest {
     }
 
     @Test
-    void before_the_end_of_the_lease_the_server_is_stopped() {
+    void the_server_is_stopped_before_the_lease_expires() {
         markDcsUnreachable();
         runFor(TTL);
         assertThat(fencedAfter).isEqualTo(Duration.ofMillis(29_470));
@@ -216,14 +216,14 @@ class LeaseRenewerTest {
     }
 
     @Test
-    void a_store_that_is_back_before_the_end_is_asked_again() {
+    void the_lease_is_renewed_if_the_dcs_recovers_before_it_expires() {
         storeIsSilentFor(Duration.ofMillis(28_500));
         runFor(Duration.ofSeconds(40));
         assertThat(fencedAfter).isNull();
     }
 
     @Test
-    void a_late_renewal_takes_nothing_from_what_the_others_consented_to() {
+    void a_late_renewal_does_not_shorten_failsafe_consent() {
         store.next(LeaseRenewerTest::granted);
         consentUntil = START + Duration.ofSeconds(50).toNanos();
         runFor(Duration.ofSeconds(11));
@@ -231,14 +231,14 @@ class LeaseRenewerTest {
     }
 
     @Test
-    void a_lease_that_ended_before_the_renewer_first_ran() {
+    void the_server_is_stopped_if_the_lease_expired_before_the_renewer_first_ran() {
         nanos += Duration.ofHours(1).toNanos();
         runFor(TTL);
         assertThat(fencedAfter).isEqualTo(Duration.ofHours(1));
     }
 
     @Test
-    void a_refused_renewal_leaves_the_engine_a_second() {
+    void a_refused_renewal_gives_the_ha_loop_one_second_to_react() {
         store.next(() -> new LeaseResult.Refused("another leads"));
         consentUntil = START + TTL.multipliedBy(2).toNanos();
         runFor(TTL);
@@ -246,7 +246,7 @@ class LeaseRenewerTest {
     }
 
     @Test
-    void a_lease_that_is_taken_again_at_once_goes_on() {
+    void the_server_keeps_running_if_the_lease_is_reacquired_at_once() {
         store.next(() -> new LeaseResult.Refused("the key is gone"));
         whenWoken = this::acquire;
         runFor(Duration.ofSeconds(19));
@@ -254,7 +254,7 @@ class LeaseRenewerTest {
     }
 
     @Test
-    void consent_moves_the_end_on_and_has_one_itself() {
+    void failsafe_consent_postpones_fencing_until_the_consent_expires() {
         markDcsUnreachable();
         consentUntil = START + Duration.ofSeconds(50).toNanos();
         runFor(TTL.multipliedBy(2));
@@ -262,7 +262,7 @@ class LeaseRenewerTest {
     }
 
     @Test
-    void a_lease_that_was_given_back_leaves_a_server_that_shuts_down_in_peace() throws Exception {
+    void a_server_that_is_shutting_down_is_not_fenced_after_the_lease_was_released() throws Exception {
         runFor(Duration.ofSeconds(1));
         keeper.release(Deadline.after(time, TTL));
         runFor(TTL.multipliedBy(2));

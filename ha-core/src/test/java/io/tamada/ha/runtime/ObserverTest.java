@@ -82,12 +82,12 @@ class ObserverTest {
     /// Who decides without knowing of it must not get the lease.
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5})
-    void a_promise_that_is_given_meanwhile_is_seen_or_counts_as_later(int readings)
+    void a_consent_given_during_an_observation_is_included_or_has_a_later_timestamp(int readings)
             throws Exception {
         Observer observer = observer();
         PeerClient.FailsafePing ping =
                 new PeerClient.FailsafePing(MemberName.of("primary"), "", "", Map.of(), TTL, false);
-        time.after(readings, () -> assertThat(voteState.promise(ping, TTL)).isNull());
+        time.after(readings, () -> assertThat(voteState.giveConsent(ping, TTL)).isNull());
         Observation seen = observer.observe(Memory.EMPTY, Evidence.NONE);
         time.nothingHappens();
         boolean overlooked = seen.ping() == null && voteState.promiseToAnother() != null;
@@ -96,7 +96,7 @@ class ObserverTest {
 
     /// As when it was frozen with the answer in its hands: another may have led since, and be gone.
     @Test
-    void what_was_read_before_the_machine_stood_still_is_not_believed() throws Exception {
+    void a_view_read_before_a_host_suspend_is_discarded() throws Exception {
         Observer observer = observer();
         observer.beginCycle(Set.of(WakeReason.STORE_CHANGED));
         assertThat(observer.observe(Memory.EMPTY, Evidence.NONE).store())
@@ -116,8 +116,8 @@ class ObserverTest {
     void a_task_that_ends_during_a_probe_is_seen_as_ended() throws Exception {
         CompletableFuture<TaskSlot> probed = new CompletableFuture<>();
         CompletableFuture<TaskResult> result = new CompletableFuture<>();
-        NoServer server =
-                new NoServer() {
+        PostgresWithoutData server =
+                new PostgresWithoutData() {
                     @Override
                     public TaskResult run(PostgresTask task, TaskProgress progress) {
                         return result.join();

@@ -25,7 +25,7 @@ class OldAgentsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tamada 0.1.0-SNAPSHOT", "tamada 0.5.0"})
-    void aMemberOfAnUnsupportedReleaseIsNamed(String software) {
+    void a_member_of_an_unsupported_release_is_named(String software) {
         assertThat(beside(OTHER, Map.of("software", software)))
                 .singleElement()
                 .extracting(Finding::text)
@@ -44,17 +44,17 @@ class OldAgentsTest {
                 "tamada 0.3.7",
                 "shop 0.1.0"
             })
-    void otherSoftwareIsNotReported(String software) {
+    void other_software_is_not_reported(String software) {
         assertThat(beside(OTHER, Map.of("software", software))).isEmpty();
     }
 
     @Test
-    void patroniIsNotReported() {
+    void patroni_is_not_reported() {
         assertThat(beside(OTHER, Map.of())).isEmpty();
     }
 
     @Test
-    void theKeyThatThePreviousAgentLeftIsNotReported() {
+    void the_key_that_the_previous_agent_left_is_not_reported() {
         assertThat(beside(SELF, Map.of("software", "tamada 0.5.0"))).isEmpty();
     }
 }

@@ -37,14 +37,14 @@ class PatroniWakeupTest {
     }
 
     @Test
-    void onlyMembersThatRunPatroni5AreWoken() {
+    void only_members_that_run_patroni_5_are_woken() {
         assertThat(afterPromotion(new TaskResult.Succeeded(null)))
                 .extracting(Peer::name)
                 .containsExactly(MemberName.of("c"));
     }
 
     @Test
-    void aFailedPromotionWakesNobody() {
+    void a_failed_promotion_wakes_nobody() {
         assertThat(afterPromotion(new TaskResult.Failed("timed out", true))).isEmpty();
     }
 }

@@ -27,13 +27,13 @@ class RenewalTimingTest {
     }
 
     @Test
-    void theFirstRenewalMayBeOldSoTheNextIsExpectedAtOnce() {
+    void the_first_renewal_may_be_old_so_the_next_is_expected_at_once() {
         see("1", 9, true);
         assertThat(timing.mayBeRenewal(10 * SECOND)).isTrue();
     }
 
     @Test
-    void soItIsAfterARenewalThatOnlyTheTimerRevealed() {
+    void after_a_renewal_that_only_the_timer_revealed_the_next_is_expected_at_once() {
         see("1", 0, true);
         see("2", 10, true);
         see("3", 29, false);
@@ -41,7 +41,7 @@ class RenewalTimingTest {
     }
 
     @Test
-    void afterARenewalThatWasSeenInTimeOtherChangesAreIgnoredUntilTheNextIsDue() {
+    void after_a_renewal_that_was_seen_in_time_other_changes_are_ignored_until_the_next_is_due() {
         see("1", 9, false);
         see("2", 10, true);
         assertThat(timing.mayBeRenewal(11 * SECOND)).isFalse();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class RequestsTest {
 
     @Test
-    void aRequestDuringTheShutdownIsRefusedAtOnce() {
+    void a_request_during_the_shutdown_is_refused_at_once() {
         Requests requests = new Requests();
         requests.refuseNew();
 
@@ -30,7 +30,7 @@ class RequestsTest {
     }
 
     @Test
-    void aReinitializeIsAnsweredEarlyAndGetsOnlyTheEndOfItsOwnTask() {
+    void a_reinitialize_is_answered_early_and_gets_only_the_end_of_its_own_task() {
         Requests requests = new Requests();
         PostgresTask clone = new PostgresTask.Reinitialize(Upstream.none(), false);
         List<Outcome> ends = new ArrayList<>();

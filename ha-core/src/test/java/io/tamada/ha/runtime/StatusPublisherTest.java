@@ -63,7 +63,7 @@ class StatusPublisherTest {
 
     /// Anybody who reaches the REST interface can ask for a fresh status.
     @Test
-    void theEngineDoesNotLookAsOftenAsOthersLike() throws InterruptedException {
+    void requests_for_a_fresh_status_are_rate_limited() throws InterruptedException {
         askOften();
         assertThat(looks).isEqualTo(30);
         time.nanos += Duration.ofSeconds(1).toNanos();

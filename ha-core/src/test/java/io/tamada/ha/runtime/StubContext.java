@@ -35,7 +35,7 @@ final class StubContext {
             Mailbox mailbox,
             Watchdog watchdog,
             Function<Observation, Step> policy) {
-        return of(name, time, mailbox, watchdog, policy, new NoServer());
+        return of(name, time, mailbox, watchdog, policy, new PostgresWithoutData());
     }
 
     static EngineContext of(
@@ -52,7 +52,7 @@ final class StubContext {
                 store,
                 new LeaseKeeper(store, time, TTL),
                 server,
-                new Nobody(),
+                new UnreachablePeers(),
                 watchdog,
                 time,
                 Threads.platform(),

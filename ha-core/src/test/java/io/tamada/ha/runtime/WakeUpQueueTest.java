@@ -17,7 +17,7 @@ class WakeUpQueueTest {
 
     /// As a virtual thread of the application that gets no carrier.
     @Test
-    void aWaiterThatStallsBlocksNobody() throws Exception {
+    void a_waiter_that_stalls_blocks_nobody() throws Exception {
         CompletableFuture<Boolean> stalled = new CompletableFuture<>();
         CompletableFuture<Long> resumed = new CompletableFuture<>();
         TimeSource stalling =

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class WorkerTest {
 
     @Test
-    void workThatGetsNoThreadFailsAndBlocksNoLaterWork() throws InterruptedException {
+    void work_that_gets_no_thread_fails_and_blocks_no_later_work() throws InterruptedException {
         TimeSource time = new SystemTime();
         Mailbox mailbox = new WakeUpQueue(time, Duration.ofSeconds(1));
         Threads none =

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param port the port; -1 if there is none
 public record UrlHost(String host, int port) {
 
-    private static final Pattern PLACE =
+    private static final Pattern AUTHORITY =
             Pattern.compile("(?:[^@]*@)?([A-Za-z0-9_.-]+)(?::([0-9]{1,5}))?");
 
     private static final Executor THREADS = PlatformThreads.pool("host-lookup");
@@ -36,11 +36,11 @@ public record UrlHost(String host, int port) {
             return new UrlHost(host.replaceAll("[\\[\\]]", ""), url.getPort());
         }
         String authority = url.getRawAuthority();
-        Matcher place = PLACE.matcher(authority == null ? "" : authority);
-        return place.matches()
+        Matcher hostAndPort = AUTHORITY.matcher(authority == null ? "" : authority);
+        return hostAndPort.matches()
                 ? new UrlHost(
-                        place.group(1),
-                        place.group(2) == null ? -1 : Integer.parseInt(place.group(2)))
+                        hostAndPort.group(1),
+                        hostAndPort.group(2) == null ? -1 : Integer.parseInt(hostAndPort.group(2)))
                 : null;
     }
 
@@ -50,26 +50,26 @@ public record UrlHost(String host, int port) {
     ///
     /// @param timeout the maximum time for the lookup
     /// @throws UnresolvedAddressException if the name cannot be resolved in time
-    public static URI askable(URI url, Duration timeout) throws InterruptedException {
+    public static URI forHttpClient(URI url, Duration timeout) throws InterruptedException {
         try {
-            return askable(url).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return forHttpClient(url).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException _) {
             throw new UnresolvedAddressException();
         }
     }
 
-    /// Like [#askable(URI,Duration)], but does not block. The result is already complete if no
+    /// Like [#forHttpClient(URI,Duration)], but does not block. The result is already complete if no
     /// lookup is needed. A failed lookup completes it with an [UnknownHostException].
-    public static CompletableFuture<URI> askable(URI url) {
-        UrlHost place = url.getHost() == null ? of(url) : null;
-        if (place == null) {
+    public static CompletableFuture<URI> forHttpClient(URI url) {
+        UrlHost hostAndPort = url.getHost() == null ? of(url) : null;
+        if (hostAndPort == null) {
             return CompletableFuture.completedFuture(url);
         }
         CompletableFuture<URI> found = new CompletableFuture<>();
         THREADS.execute(() -> {
             try {
-                String address = InetAddress.getByName(place.host()).getHostAddress();
-                found.complete(place.replaced(url, address));
+                String address = InetAddress.getByName(hostAndPort.host()).getHostAddress();
+                found.complete(hostAndPort.replaced(url, address));
             } catch (UnknownHostException | RuntimeException e) {
                 found.completeExceptionally(e);
             }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a login of the JDBC driver the security settings that libpq would use. For a server on
-/// another host, first ask [LibpqEnvironment#beyondDriver].
+/// another host, first ask [LibpqEnvironment#settingUnsupportedByDriver].
 public final class DriverSecurity {
     /// The driver's names for libpq's settings. The other settings have the same name in both, or are read by [PemSocketFactory].
     private static final Map<String, String> DRIVER_NAMES =

@@ -80,7 +80,7 @@ public final class LibpqEnvironment {
     }
 
     /// Returns a setting that libpq enforces and the driver cannot; null if there is none.
-    public @Nullable String beyondDriver(Map<String, String> given) {
+    public @Nullable String settingUnsupportedByDriver(Map<String, String> given) {
         Map<String, String> settings = complete(given);
         for (String name : List.of("gssencmode", "sslcertmode")) {
             if ("require".equals(settings.get(name))) {

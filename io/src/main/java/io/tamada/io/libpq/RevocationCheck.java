@@ -54,7 +54,7 @@ record RevocationCheck(X509TrustManager trust, List<Path> files) implements X509
 
     /// Whether a certificate or its CA is revoked. The CA is looked up among the trusted ones, because the server need not send it. A CA can have several certificates for one key, and is valid if any of them is not revoked.
     private boolean isRevoked(X509Certificate certificate, List<X509Certificate> trusted) {
-        if (files.stream().anyMatch(file -> RevocationLists.revoke(file, certificate))) {
+        if (files.stream().anyMatch(file -> RevocationLists.isRevokedByFile(file, certificate))) {
             return true;
         }
         List<X509Certificate> issuers =

@@ -24,7 +24,7 @@ public final class ZoneAliases {
     }
 
     /// Logs in. If the server refuses the time zone, the JVM keeps the first alias that it accepts.
-    public static Connection untilAccepted(Login login) throws SQLException {
+    public static Connection connectWithAcceptedZone(Login login) throws SQLException {
         try {
             return login.open();
         } catch (SQLException e) {

@@ -102,22 +102,22 @@ public final class PemFiles {
     }
 
     /// Whether a private key matches a certificate.
-    public static boolean belongTogether(PrivateKey secret, Certificate certificate) {
-        PublicKey open = certificate.getPublicKey();
-        if (secret instanceof RSAKey mine && open instanceof RSAKey theirs) {
+    public static boolean matchesCertificate(PrivateKey secret, Certificate certificate) {
+        PublicKey publicKey = certificate.getPublicKey();
+        if (secret instanceof RSAKey mine && publicKey instanceof RSAKey theirs) {
             return mine.getModulus().equals(theirs.getModulus());
         }
         try {
             byte[] sample = {1, 2, 3};
             Signature signature =
                     Signature.getInstance(
-                            open.getAlgorithm().equals("EC")
+                            publicKey.getAlgorithm().equals("EC")
                                     ? "SHA256withECDSA"
-                                    : open.getAlgorithm());
+                                    : publicKey.getAlgorithm());
             signature.initSign(secret);
             signature.update(sample);
             byte[] made = signature.sign();
-            signature.initVerify(open);
+            signature.initVerify(publicKey);
             signature.update(sample);
             return signature.verify(made);
         } catch (GeneralSecurityException e) {

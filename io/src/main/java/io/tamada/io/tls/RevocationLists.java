@@ -17,7 +17,7 @@ public final class RevocationLists {
     private RevocationLists() {}
 
     /// Whether a list in this file, in PEM or DER, revokes a certificate. Like libpq, it skips a file that it cannot use. The method is synchronized, so that only one file is in memory.
-    public static synchronized boolean revoke(Path file, X509Certificate certificate) {
+    public static synchronized boolean isRevokedByFile(Path file, X509Certificate certificate) {
         for (ByteBuffer list : lists(file)) {
             try {
                 while (list.hasRemaining()) {

@@ -36,7 +36,7 @@ public final class TlsFailures {
     }
 
     /// Whether this side has ended the handshake because it does not accept the peer's certificate.
-    public static boolean isDistrust(Throwable failure) {
+    public static boolean isUntrustedCertificate(Throwable failure) {
         return causes(failure).stream().anyMatch(CertificateException.class::isInstance);
     }
 
@@ -49,7 +49,7 @@ public final class TlsFailures {
     /// Chooses which of two attempts' problems to report: the later one, unless only the earlier
     /// one is a TLS failure. The last attempt of a call often just times out, and a server's alert
     /// can be lost when it resets the connection.
-    public static String prevailing(String earlier, String later) {
+    public static String moreInformative(String earlier, String later) {
         return earlier.contains(PREFIX) && !later.contains(PREFIX) ? earlier : later;
     }
 

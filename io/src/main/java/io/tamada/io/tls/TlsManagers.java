@@ -36,7 +36,7 @@ public final class TlsManagers {
             Path certfile, Path keyfile, @Nullable String password) throws IOException {
         PrivateKey key = PemFiles.privateKey(keyfile, password);
         Certificate[] chain = PemFiles.certificates(certfile).toArray(Certificate[]::new);
-        if (!PemFiles.belongTogether(key, chain[0])) {
+        if (!PemFiles.matchesCertificate(key, chain[0])) {
             throw new IOException(
                     keyfile + ": the private key does not match the certificate in " + certfile);
         }

@@ -13,7 +13,7 @@ class DurableFilesTest {
     @TempDir private Path directory;
 
     @Test
-    void aFailedWriteLeavesTheOldFileAndNoOther() throws IOException {
+    void a_failed_write_leaves_the_old_file_and_no_other() throws IOException {
         Path file = Files.writeString(directory.resolve("file"), "old");
         assertThatThrownBy(() ->
                         DurableFiles.write(
@@ -29,13 +29,13 @@ class DurableFilesTest {
     }
 
     @Test
-    void aFlushThatFailsIsReported() {
+    void a_flush_that_fails_is_reported() {
         assertThatThrownBy(() -> DurableFiles.sync(directory.resolve("missing")))
                 .isInstanceOf(IOException.class);
     }
 
     @Test
-    void aCancelledTaskCanFlushAndStaysCancelled() throws IOException {
+    void a_cancelled_task_can_flush_and_stays_cancelled() throws IOException {
         Thread.currentThread().interrupt();
         try {
             DurableFiles.sync(directory);

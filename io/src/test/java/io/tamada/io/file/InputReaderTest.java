@@ -18,14 +18,14 @@ class InputReaderTest {
     }
 
     @Test
-    void textIsUtf8OrRefused() throws IOException {
+    void text_is_utf8_or_refused() throws IOException {
         assertThat(InputReader.text(of("zürich\r\n".getBytes(UTF_8)))).isEqualTo("zürich\r\n");
         assertThatThrownBy(() -> InputReader.text(of("zürich".getBytes(ISO_8859_1))))
                 .hasMessageContaining("not valid UTF-8");
     }
 
     @Test
-    void readingStopsAtTheLimit() throws IOException {
+    void reading_stops_at_the_limit() throws IOException {
         assertThat(InputReader.text(of(new byte[Input.BYTES_MAX]))).hasSize(Input.BYTES_MAX);
         InputStream more = of(new byte[3 * Input.BYTES_MAX]);
 
@@ -35,7 +35,7 @@ class InputReaderTest {
     }
 
     @Test
-    void aLineLeavesTheRestToTheNextReader() throws IOException {
+    void a_line_leaves_the_rest_to_the_next_reader() throws IOException {
         InputStream in = of("yes\r\n\nrest".getBytes(UTF_8));
 
         assertThat(InputReader.line(in)).isEqualTo("yes");

@@ -20,14 +20,14 @@ class UrlHostTest {
         "mailto:somebody, , 0",
         "'http://a,b/', , 0",
     })
-    void what_a_url_names(String url, @Nullable String host, int port) {
+    void host_and_port_are_read_from_a_url(String url, @Nullable String host, int port) {
         assertThat(UrlHost.of(URI.create(url)))
                 .isEqualTo(host == null ? null : new UrlHost(host, port));
     }
 
     @Test
-    void what_the_client_takes_is_left_as_it_is() throws InterruptedException {
+    void a_url_that_the_http_client_accepts_is_unchanged() throws InterruptedException {
         URI url = URI.create("http://nowhere.invalid:8008/a%2Fb?c=%20");
-        assertThat(UrlHost.askable(url, Duration.ZERO)).isEqualTo(url);
+        assertThat(UrlHost.forHttpClient(url, Duration.ZERO)).isEqualTo(url);
     }
 }

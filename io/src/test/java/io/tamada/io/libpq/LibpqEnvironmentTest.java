@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LibpqEnvironmentTest {
     @Test
-    void aGivenSettingPrecedesTheServiceWhichPrecedesTheVariable(@TempDir Path folder)
+    void a_given_setting_precedes_the_service_which_precedes_the_variable(@TempDir Path folder)
             throws IOException {
         Path file =
                 Files.writeString(
@@ -37,7 +37,7 @@ class LibpqEnvironmentTest {
     }
 
     @Test
-    void otherVariablesImplyAModeOnlyIfNoneIsSet() {
+    void other_variables_imply_a_mode_only_if_none_is_set() {
         assertThat(mode(Map.of("PGREQUIRESSL", "1"))).isEqualTo("require");
         assertThat(mode(Map.of("PGSSLROOTCERT", "system"))).isEqualTo("verify-full");
         assertThat(mode(Map.of("PGREQUIRESSL", "1", "PGSSLMODE", "allow"))).isEqualTo("allow");

@@ -109,10 +109,10 @@ public final class ClusterWatcher {
             }
             subscribe();
         }
-        topology.settle(caller.isPatient(), System.nanoTime());
+        topology.decideIdentity(caller.isAwaitingFirstResponses(), System.nanoTime());
         List<Candidate> found =
                 topology.candidates(
-                        caller.target(), caller.turn(), caller.isPatient(), System.nanoTime());
+                        caller.target(), caller.turn(), caller.isAwaitingFirstResponses(), System.nanoTime());
         if (found.isEmpty() && !topology.hasMembers()) {
             List<IOException> failures = new ArrayList<>(topology.failures().values());
             failures.removeIf(failure -> !Failures.isTlsRejection(failure));
@@ -166,7 +166,7 @@ public final class ClusterWatcher {
             problems.add(dispute);
         } else if (!topology.hasMembers()) {
             problems.add("the members of the cluster are not known");
-        } else if (topology.confirmed(System.nanoTime()) == null) {
+        } else if (topology.confirmedPrimary(System.nanoTime()) == null) {
             problems.add("no member reports that it is the primary");
         }
         return problems;
@@ -175,7 +175,7 @@ public final class ClusterWatcher {
     private void update() {
         long now = System.nanoTime();
         sessions.removeIf(Session::isClosed);
-        Topology.Primary primary = topology.confirmed(now);
+        Topology.Primary primary = topology.confirmedPrimary(now);
         if (primary != null && !closed) {
             abortDeposed(primary, now);
         }
@@ -233,14 +233,14 @@ public final class ClusterWatcher {
         public Demand demand() {
             synchronized (ClusterWatcher.this) {
                 boolean urgent =
-                        topology.addressOf(topology.confirmed(System.nanoTime())) == null
+                        topology.addressOf(topology.confirmedPrimary(System.nanoTime())) == null
                                 || waiting.stream().anyMatch(Connector::isStuck);
                 return new Demand(urgent, Set.copyOf(lagLimits));
             }
         }
 
         @Override
-        public void answered(Endpoint endpoint, Answer answer) {
+        public void answered(Endpoint endpoint, StatusPollResult answer) {
             synchronized (ClusterWatcher.this) {
                 topology.answered(endpoint, answer, System.nanoTime());
                 update();

@@ -264,7 +264,7 @@ public final class ConnectionSettings {
         Set<Endpoint> endpoints = new LinkedHashSet<>();
         seeds.forEach(seed -> endpoints.add(new Endpoint(seed, https.equals("true"))));
         String systemId = properties.get("systemIdentifier");
-        if (systemId != null && !systemId.matches("\\d{1,20}|" + Identity.ANY)) {
+        if (systemId != null && !systemId.matches("\\d{1,20}|" + ClusterIdentity.ANY)) {
             throw invalid("systemIdentifier", systemId, "a number or any");
         }
         String fallback = properties.get("fallbackHosts");

@@ -28,7 +28,7 @@ final class Connector {
     private static final long RETRY_REFUSED = Duration.ofSeconds(5).toNanos();
 
     /// How long to wait for the first answers of the REST APIs, at most.
-    private static final long FIRST_ANSWERS = Duration.ofSeconds(2).toNanos();
+    private static final long FIRST_RESPONSES_TIMEOUT = Duration.ofSeconds(2).toNanos();
 
     private static final long RECHECK_MILLIS = 20;
 
@@ -38,7 +38,7 @@ final class Connector {
     private final long begun = System.nanoTime();
     private final int turn = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
     private final Semaphore finished = new Semaphore(0);
-    private final Map<Candidate, Attempt> running = new LinkedHashMap<>();
+    private final Map<Candidate, ConnectAttempt> running = new LinkedHashMap<>();
     private final Map<Candidate, Failure> failures = new LinkedHashMap<>();
     private volatile boolean stuck;
 
@@ -58,8 +58,8 @@ final class Connector {
         return target().balanced() ? turn : 0;
     }
 
-    boolean isPatient() {
-        return System.nanoTime() - begun < Math.min(FIRST_ANSWERS, timeout.toNanos() / 2);
+    boolean isAwaitingFirstResponses() {
+        return System.nanoTime() - begun < Math.min(FIRST_RESPONSES_TIMEOUT, timeout.toNanos() / 2);
     }
 
     /// Whether there is no candidate, or an attempt has failed. The members are then polled more
@@ -81,7 +81,7 @@ final class Connector {
                 if (System.nanoTime() - begun >= timeout.toNanos()) {
                     throw timedOut();
                 }
-                advance(candidates);
+                startNextAttempt(candidates);
                 boolean unused = finished.tryAcquire(RECHECK_MILLIS, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
@@ -89,7 +89,7 @@ final class Connector {
             throw new SQLException(
                     "Interrupted while waiting for a connection", Failures.CANNOT_CONNECT, e);
         } finally {
-            running.values().forEach(Attempt::cancel);
+            running.values().forEach(ConnectAttempt::cancel);
             watcher.leave(this);
         }
     }
@@ -102,7 +102,7 @@ final class Connector {
     /// Takes the results of the attempts that have finished.
     private @Nullable Session collect() {
         for (Candidate candidate : List.copyOf(running.keySet())) {
-            Attempt attempt = running.get(candidate);
+            ConnectAttempt attempt = running.get(candidate);
             if (attempt != null && attempt.isDone()) {
                 running.remove(candidate);
                 try {
@@ -111,9 +111,9 @@ final class Connector {
                         return session;
                     }
                     attempt.cancel();
-                    throw new SQLException("The server is a former primary", Failures.NOT_NOW);
+                    throw new SQLException("The server is a former primary", Failures.CANNOT_CONNECT_NOW);
                 } catch (SQLException e) {
-                    failures.put(candidate, new Failure(e, System.nanoTime(), pause(candidate, e)));
+                    failures.put(candidate, new Failure(e, System.nanoTime(), retryDelay(candidate, e)));
                 }
             }
         }
@@ -136,7 +136,7 @@ final class Connector {
         }
     }
 
-    private void advance(List<Candidate> candidates) {
+    private void startNextAttempt(List<Candidate> candidates) {
         long now = System.nanoTime();
         running.entrySet()
                 .removeIf(entry -> {
@@ -154,7 +154,7 @@ final class Connector {
                     .ifPresent(next ->
                             running.put(
                                     next,
-                                    Attempt.start(next, settings, watcher, finished::release)));
+                                    ConnectAttempt.start(next, settings, watcher, finished::release)));
         }
     }
 
@@ -163,7 +163,7 @@ final class Connector {
         return failure == null || now - failure.at() >= failure.pause();
     }
 
-    private long pause(Candidate candidate, SQLException cause) {
+    private long retryDelay(Candidate candidate, SQLException cause) {
         Failure before = failures.get(candidate);
         if (!Failures.isOutage(cause)) {
             return RETRY_REFUSED;

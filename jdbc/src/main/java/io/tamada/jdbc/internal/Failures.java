@@ -17,7 +17,7 @@ final class Failures {
     static final String CANNOT_CONNECT = "08001";
 
     /// The SQLSTATE of a server that cannot accept this connection now.
-    static final String NOT_NOW = "57P03";
+    static final String CANNOT_CONNECT_NOW = "57P03";
 
     private static final int CAUSES_MAX = 10;
 

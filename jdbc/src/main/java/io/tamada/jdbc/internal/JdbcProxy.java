@@ -255,11 +255,11 @@ final class JdbcProxy implements InvocationHandler {
 
     /// Returns the exception that the application gets for an error of pgjdbc.
     SQLException reported(SQLException failure, boolean mayHaveCommitted) {
-        if (!isLoss(failure)) {
+        if (!isConnectionLoss(failure)) {
             return failure;
         }
         return mayHaveCommitted
-                ? unknown(failure)
+                ? outcomeUnknown(failure)
                 : session.successor() == null ? failure : aborted(failure);
     }
 
@@ -288,7 +288,7 @@ final class JdbcProxy implements InvocationHandler {
 
     /// Whether the error means that the connection is lost. An error of `setClientInfo` is
     /// excluded, because that method can throw only `SQLClientInfoException`.
-    private static boolean isLoss(SQLException e) {
+    private static boolean isConnectionLoss(SQLException e) {
         return CONNECTION_LOST.contains(String.valueOf(e.getSQLState()))
                 && !(e instanceof SQLClientInfoException);
     }
@@ -308,9 +308,9 @@ final class JdbcProxy implements InvocationHandler {
                 .wrapper;
     }
 
-    private SQLException unknown(SQLException cause) {
+    private SQLException outcomeUnknown(SQLException cause) {
         String message =
-                what()
+                describeLoss()
                         + ". A commit may have been in progress, so the outcome of the transaction"
                         + " is unknown; check it before you repeat the transaction";
         return cause instanceof BatchUpdateException batch
@@ -332,14 +332,14 @@ final class JdbcProxy implements InvocationHandler {
     }
 
     private SQLException aborted(@Nullable SQLException cause) {
-        String message = what() + ". Open a new connection";
+        String message = describeLoss() + ". Open a new connection";
         return cause instanceof BatchUpdateException batch
                 ? new BatchUpdateException(
                         message, CONNECTION_FAILURE, 0, batch.getLargeUpdateCounts(), cause)
                 : new SQLRecoverableException(message, CONNECTION_FAILURE, cause);
     }
 
-    private String what() {
+    private String describeLoss() {
         String successor = session.successor();
         return "The connection to "
                 + session.server().address()

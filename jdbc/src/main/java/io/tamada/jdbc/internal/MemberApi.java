@@ -1,7 +1,7 @@
 package io.tamada.jdbc.internal;
 
-import io.tamada.jdbc.internal.Answer.Report;
-import io.tamada.jdbc.internal.Answer.Role;
+import io.tamada.jdbc.internal.StatusPollResult.Report;
+import io.tamada.jdbc.internal.StatusPollResult.Role;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,9 +78,9 @@ final class MemberApi {
                 && get("/leader").ok();
     }
 
-    private static Answer.Data data(Json status) {
+    private static StatusPollResult.DataIdentity data(Json status) {
         String id = status.at("database_system_identifier").text();
-        return new Answer.Data(
+        return new StatusPollResult.DataIdentity(
                 id == null || id.isEmpty() ? null : id,
                 status.at("tamada").at("upgrade_system_identifiers").items().stream()
                         .map(item -> String.valueOf(item.text()))

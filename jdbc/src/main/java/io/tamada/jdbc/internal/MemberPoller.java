@@ -1,7 +1,7 @@
 package io.tamada.jdbc.internal;
 
-import io.tamada.jdbc.internal.Answer.Report;
-import io.tamada.jdbc.internal.Answer.Role;
+import io.tamada.jdbc.internal.StatusPollResult.Report;
+import io.tamada.jdbc.internal.StatusPollResult.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,9 +22,9 @@ final class MemberPoller {
     private static final Logger LOG = Logger.getLogger(MemberPoller.class.getName());
 
     /// The interval while a subscriber is waiting for a server.
-    private static final long URGENT = Duration.ofMillis(200).toNanos();
+    private static final long URGENT_INTERVAL = Duration.ofMillis(200).toNanos();
 
-    private static final long STATUS = Duration.ofSeconds(1).toNanos();
+    private static final long STATUS_INTERVAL = Duration.ofSeconds(1).toNanos();
 
     // The member list is requested rarely, because Patroni reads the DCS for each such request.
     private static final long MEMBERS_URGENT = Duration.ofSeconds(2).toNanos();
@@ -42,7 +42,7 @@ final class MemberPoller {
     interface Subscriber {
         Demand demand();
 
-        void answered(Endpoint endpoint, Answer answer);
+        void answered(Endpoint endpoint, StatusPollResult answer);
 
         /// Receives the member list.
         /// @param members empty if the member could not list them
@@ -101,51 +101,51 @@ final class MemberPoller {
             // Clear an interrupt, so that the loop does not spin. The thread ends only when the
             // last subscriber has left.
             Thread.interrupted();
-            LockSupport.parkNanos(URGENT);
+            LockSupport.parkNanos(URGENT_INTERVAL);
         }
     }
 
-    private void pollIfDue(Set<Subscriber> audience) {
+    private void pollIfDue(Set<Subscriber> recipients) {
         boolean urgent = false;
         Set<Long> lagLimits = new HashSet<>();
-        for (Subscriber subscriber : audience) {
+        for (Subscriber subscriber : recipients) {
             Demand demand = subscriber.demand();
             urgent |= demand.urgent();
             lagLimits.addAll(demand.lagLimits());
         }
-        if (!urgent && served.containsAll(audience) && System.nanoTime() - askedAt < STATUS) {
+        if (!urgent && served.containsAll(recipients) && System.nanoTime() - askedAt < STATUS_INTERVAL) {
             return;
         }
         askedAt = System.nanoTime();
-        served = audience;
+        served = recipients;
         Report report;
         try {
             report = api.status(lagLimits, urgent);
         } catch (IOException e) {
             role = Role.OTHER;
-            audience.forEach(each -> each.answered(key.endpoint(), new Answer.Failure(e)));
+            recipients.forEach(each -> each.answered(key.endpoint(), new StatusPollResult.Failure(e)));
             return;
         }
-        audience.forEach(each -> each.answered(key.endpoint(), report));
+        recipients.forEach(each -> each.answered(key.endpoint(), report));
         if (report.role() != role) {
             role = report.role();
             informed.clear();
         }
-        informed.retainAll(audience);
-        long usual = role.leads() ? MEMBERS_FROM_LEADER : MEMBERS_FROM_OTHERS;
+        informed.retainAll(recipients);
+        long usual = role.isLeader() ? MEMBERS_FROM_LEADER : MEMBERS_FROM_OTHERS;
         boolean due =
-                !informed.containsAll(audience)
+                !informed.containsAll(recipients)
                         || askedAt - listedAt >= (urgent ? MEMBERS_URGENT : usual);
         if (due && listing.tryAcquire()) {
-            informed.addAll(audience);
+            informed.addAll(recipients);
             listedAt = askedAt;
-            Daemons.start("tamada-jdbc list " + key.endpoint().address(), () -> list(audience));
+            Daemons.start("tamada-jdbc list " + key.endpoint().address(), () -> list(recipients));
         }
     }
 
     /// Requests the member list. It runs on a separate thread, because the request can wait for the
     /// DCS and must not delay the detection of a promotion.
-    private void list(Set<Subscriber> audience) {
+    private void list(Set<Subscriber> recipients) {
         List<Member> members = List.of();
         try {
             members = api.members();
@@ -154,7 +154,7 @@ final class MemberPoller {
         } finally {
             listing.release();
         }
-        for (Subscriber subscriber : audience) {
+        for (Subscriber subscriber : recipients) {
             subscriber.listed(key.endpoint(), members);
         }
     }

@@ -1,8 +1,8 @@
 package io.tamada.jdbc.internal;
 
-import io.tamada.jdbc.internal.Answer.Failure;
-import io.tamada.jdbc.internal.Answer.Report;
-import io.tamada.jdbc.internal.Answer.Role;
+import io.tamada.jdbc.internal.StatusPollResult.Failure;
+import io.tamada.jdbc.internal.StatusPollResult.Report;
+import io.tamada.jdbc.internal.StatusPollResult.Role;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -28,7 +28,7 @@ final class Topology {
 
     /// The age after which a report is ignored. It is less than the shortest lease, so a primary
     /// that stops responding is noticed before another member can be promoted.
-    static final long FRESH = Duration.ofSeconds(2).toNanos();
+    static final long MAX_REPORT_AGE = Duration.ofSeconds(2).toNanos();
 
     /// The member that was last confirmed as the primary.
     ///
@@ -38,23 +38,23 @@ final class Topology {
 
     private final Set<Endpoint> seeds;
     private final List<Address> fallbackHosts;
-    private final Identity identity;
+    private final ClusterIdentity identity;
     private final TrustedHosts trusted;
     private final Sites sites = new Sites();
     private final Map<MemberId, Member> members = new LinkedHashMap<>();
 
     /// The last result of each endpoint. A rejected report is stored as a failure.
-    private final Map<Endpoint, Answer> answers = new HashMap<>();
+    private final Map<Endpoint, StatusPollResult> answers = new HashMap<>();
 
     /// The endpoints at which another cluster responds.
     private final Set<Endpoint> foreign = new HashSet<>();
 
     // The responses that have arrived before the cluster's identity was decided.
-    private final Map<Endpoint, Answer> earlyAnswers = new LinkedHashMap<>();
+    private final Map<Endpoint, StatusPollResult> earlyAnswers = new LinkedHashMap<>();
     private final Map<Endpoint, List<Member>> earlyLists = new LinkedHashMap<>();
 
     /// The endpoints that have been asked for the members, or have failed.
-    private final Set<Endpoint> heard = new HashSet<>();
+    private final Set<Endpoint> listedOrFailed = new HashSet<>();
 
     private @Nullable Primary primary;
 
@@ -63,44 +63,44 @@ final class Topology {
 
     /// Starts with only the configured addresses.
     ///
-    /// @param systemId as for [Identity]
+    /// @param systemId as for [ClusterIdentity]
     Topology(Set<Endpoint> seeds, List<Address> fallbackHosts, @Nullable String systemId) {
         this.seeds = seeds;
         this.fallbackHosts = fallbackHosts;
-        identity = new Identity(seeds, systemId);
+        identity = new ClusterIdentity(seeds, systemId);
         trusted = new TrustedHosts(seeds, fallbackHosts);
     }
 
     // ---- observations
 
-    void answered(Endpoint endpoint, Answer answer, long now) {
+    void answered(Endpoint endpoint, StatusPollResult answer, long now) {
         answers.remove(endpoint);
         foreign.remove(endpoint);
         if (!(answer instanceof Report report)) {
-            heard.add(endpoint);
+            listedOrFailed.add(endpoint);
             answers.put(endpoint, answer);
-        } else if (identity.isSettled()) {
-            judge(endpoint, report, now);
+        } else if (identity.isDecided()) {
+            checkReport(endpoint, report, now);
         }
-        if (!identity.isSettled()) {
+        if (!identity.isDecided()) {
             earlyAnswers.put(endpoint, answer);
-            settle(true, now);
+            decideIdentity(true, now);
         }
-        confirm(now);
+        updatePrimary(now);
     }
 
-    private void judge(Endpoint endpoint, Report report, long now) {
+    private void checkReport(Endpoint endpoint, Report report, long now) {
         String before = identity.systemId();
-        String objection = identity.admit(endpoint, report, now);
+        String rejection = identity.admit(endpoint, report, now);
         forgetIfReplaced(before);
-        if (objection == null) {
+        if (rejection == null) {
             answers.put(endpoint, report);
             if (report.role() == Role.STANDBY_LEADER) {
                 sites.follows(report.scope());
             }
         } else {
-            heard.add(endpoint);
-            answers.put(endpoint, new Failure(new IOException(objection)));
+            listedOrFailed.add(endpoint);
+            answers.put(endpoint, new Failure(new IOException(rejection)));
             if (report.data().systemId() != null) {
                 foreign.add(endpoint);
             }
@@ -121,10 +121,10 @@ final class Topology {
     /// Decides which cluster is meant, if that is possible, and then processes the responses that
     /// have arrived so far.
     ///
-    /// @param patient whether to keep waiting for more responses
-    void settle(boolean patient, long now) {
-        identity.settle(earlyAnswers, patient);
-        if (identity.isSettled()) {
+    /// @param keepWaiting whether to keep waiting for more responses
+    void decideIdentity(boolean keepWaiting, long now) {
+        identity.decide(earlyAnswers, keepWaiting);
+        if (identity.isDecided()) {
             earlyAnswers.forEach((endpoint, answer) -> answered(endpoint, answer, now));
             earlyLists.forEach((endpoint, list) -> listed(endpoint, list, now));
             earlyAnswers.clear();
@@ -133,11 +133,11 @@ final class Topology {
     }
 
     void listed(Endpoint endpoint, List<Member> list, long now) {
-        if (!identity.isSettled()) {
+        if (!identity.isDecided()) {
             earlyLists.put(endpoint, list);
             return;
         }
-        heard.add(endpoint);
+        listedOrFailed.add(endpoint);
         if (answers.get(endpoint) instanceof Report report) {
             trusted.listed(endpoint, list);
             merge(report.scope(), list, idOf(endpoint, report), now);
@@ -156,7 +156,7 @@ final class Topology {
         String before = identity.systemId();
         identity.watched(scope, systemId, now);
         forgetIfReplaced(before);
-        settle(true, now);
+        decideIdentity(true, now);
         watched =
                 leader == null || identity.isOther(systemId)
                         ? null
@@ -165,11 +165,11 @@ final class Topology {
                                 leader,
                                 Role.LEADER,
                                 timeline,
-                                new Answer.Data(systemId, List.of()),
+                                new StatusPollResult.DataIdentity(systemId, List.of()),
                                 null,
                                 Map.of(),
                                 now);
-        confirm(now);
+        updatePrimary(now);
         trusted.trust(list);
         merge(scope, list, leader == null ? null : new MemberId(scope, leader), now);
     }
@@ -179,17 +179,17 @@ final class Topology {
     ///
     /// @throws SQLException if it belongs to another cluster, or is a former primary
     Login identify(Candidate server, ServerFacts facts, long now) throws SQLException {
-        Report report = server.member() == null ? null : polled(server.member(), now);
-        String objection = identity.admit(facts, report != null);
-        settle(true, now);
-        if (objection != null) {
-            throw new SQLException("The server is not accepted: " + objection, Failures.NOT_NOW);
+        Report report = server.member() == null ? null : polledReport(server.member(), now);
+        String rejection = identity.admit(facts, report != null);
+        decideIdentity(true, now);
+        if (rejection != null) {
+            throw new SQLException("The server is not accepted: " + rejection, Failures.CANNOT_CONNECT_NOW);
         }
         if (facts.timeline() != 0 && facts.timeline() < server.minTimeline()) {
             throw new SQLException(
                     "The server is a former primary on timeline %d; the cluster has reached timeline %d"
                             .formatted(facts.timeline(), server.minTimeline()),
-                    Failures.NOT_NOW);
+                    Failures.CANNOT_CONNECT_NOW);
         }
         if (primary != null) {
             sites.choose();
@@ -200,14 +200,14 @@ final class Topology {
     /// Merges a member list into the known members. Only the primary's list removes members of its
     /// scope, because the list of any other member can be outdated. While there is no primary, the
     /// server of a member whose agent is stopped can be the one that accepts writes.
-    private void merge(String scope, List<Member> list, @Nullable MemberId author, long now) {
-        Primary current = confirmed(now);
+    private void merge(String scope, List<Member> list, @Nullable MemberId listedBy, long now) {
+        Primary current = confirmedPrimary(now);
         boolean complete =
                 current != null
-                        && author != null
-                        && (current.member().equals(author)
+                        && listedBy != null
+                        && (current.member().equals(listedBy)
                                 || !current.member().scope().equals(scope))
-                        && list.stream().anyMatch(member -> member.name().equals(author.name()));
+                        && list.stream().anyMatch(member -> member.name().equals(listedBy.name()));
         if (complete) {
             members.keySet().removeIf(id -> id.scope().equals(scope));
         }
@@ -219,21 +219,21 @@ final class Topology {
         }
         Set<Endpoint> remaining = endpoints();
         answers.keySet().retainAll(remaining);
-        heard.retainAll(remaining);
+        listedOrFailed.retainAll(remaining);
         foreign.retainAll(remaining);
-        confirm(now);
+        updatePrimary(now);
     }
 
     /// Discards the answers, because the members are no longer polled.
     void suspend() {
         answers.clear();
-        heard.clear();
+        listedOrFailed.clear();
         foreign.clear();
         earlyAnswers.clear();
         earlyLists.clear();
     }
 
-    private void confirm(long now) {
+    private void updatePrimary(long now) {
         leaders(now)
                 .forEach((id, report) -> {
                     if (primary != null && primary.member().equals(id)) {
@@ -251,7 +251,7 @@ final class Topology {
                         primary = new Primary(id, report.timeline(), report.started(), now);
                     }
                 });
-        Primary current = confirmed(now);
+        Primary current = confirmedPrimary(now);
         if (current != null) {
             sites.leads(current.member().scope());
         }
@@ -272,7 +272,7 @@ final class Topology {
         Map<MemberId, Report> leaders = new LinkedHashMap<>();
         for (MemberId id : ids) {
             Report report = reportOf(id, now);
-            if (report != null && report.role().leads()) {
+            if (report != null && report.role().isLeader()) {
                 leaders.put(id, report);
             }
         }
@@ -290,7 +290,7 @@ final class Topology {
         if (!claim.scope().equals(former.member().scope())) {
             return holdsKey
                     && askedLater
-                    && confirmed(now) == null
+                    && confirmedPrimary(now) == null
                     && (isLinked(claim.scope()) || !sites.isChosen());
         }
         Report own = reportOf(former.member(), now);
@@ -319,7 +319,7 @@ final class Topology {
 
     /// Returns the newest valid report about a member, from its REST API or from the DCS watch.
     private @Nullable Report reportOf(MemberId id, long now) {
-        Report polled = polled(id, now);
+        Report polled = polledReport(id, now);
         return watched != null
                         && id.name().equals(watched.name())
                         && (polled == null || polled.askedAt() - watched.askedAt() <= 0)
@@ -329,11 +329,11 @@ final class Topology {
 
     /// Returns the newest valid report from a member's REST API. A member can be polled under
     /// several host names.
-    private @Nullable Report polled(MemberId id, long now) {
+    private @Nullable Report polledReport(MemberId id, long now) {
         Report newest = null;
-        for (Map.Entry<Endpoint, Answer> entry : answers.entrySet()) {
+        for (Map.Entry<Endpoint, StatusPollResult> entry : answers.entrySet()) {
             if (entry.getValue() instanceof Report report
-                    && now - report.askedAt() < FRESH
+                    && now - report.askedAt() < MAX_REPORT_AGE
                     && id.equals(idOf(entry.getKey(), report))
                     && (newest == null || report.askedAt() - newest.askedAt() > 0)) {
                 newest = report;
@@ -356,9 +356,9 @@ final class Topology {
     }
 
     /// Returns the primary if it still reports that it is the leader; otherwise null.
-    @Nullable Primary confirmed(long now) {
+    @Nullable Primary confirmedPrimary(long now) {
         Report report = primary == null ? null : reportOf(primary.member(), now);
-        return report != null && report.role().leads() ? primary : null;
+        return report != null && report.role().isLeader() ? primary : null;
     }
 
     @Nullable Address addressOf(@Nullable Primary which) {
@@ -387,10 +387,10 @@ final class Topology {
     /// Returns the servers to try, best first.
     ///
     /// @param turn spreads connections over equally suitable servers
-    /// @param patient whether to offer only confirmed servers while the first responses are
+    /// @param keepWaiting whether to offer only confirmed servers while the first responses are
     ///     outstanding
-    List<Candidate> candidates(Target target, int turn, boolean patient, long now) {
-        boolean waits = patient && !heard.containsAll(endpoints());
+    List<Candidate> candidates(Target target, int turn, boolean keepWaiting, long now) {
+        boolean waits = keepWaiting && !listedOrFailed.containsAll(endpoints());
         if (dispute(now) != null || (waits && !sites.isChosen() && hasSeveralScopes())) {
             return List.of();
         }
@@ -406,7 +406,7 @@ final class Topology {
             Candidate standby = new Candidate(member.postgres(), true, entry.getKey(), 0);
             Report report = reportOf(entry.getKey(), now);
             Boolean serves = report == null ? null : report.servesReads().get(target.maxLag());
-            unchecked |= patient && report != null && serves == null;
+            unchecked |= keepWaiting && report != null && serves == null;
             if (Boolean.TRUE.equals(serves)) {
                 eligible.add(standby);
             } else if (report == null
@@ -415,7 +415,7 @@ final class Topology {
                 unverified.add(standby);
             }
         }
-        boolean hasPrimary = confirmed(now) != null;
+        boolean hasPrimary = confirmedPrimary(now) != null;
         if (target.kind() == Target.Kind.ANY && hasPrimary) {
             eligible.addAll(0, primaries);
         }
@@ -426,7 +426,7 @@ final class Topology {
                     // Offer no standby yet, so that it is not chosen only because its login is
                     // faster.
                     case PREFER_PRIMARY ->
-                            (waits || (patient && hasPrimary))
+                            (waits || (keepWaiting && hasPrimary))
                                     ? List.of(primaries)
                                     : List.of(primaries, eligible, unverified);
                     case ANY, PREFER_STANDBY, STANDBY ->
@@ -451,11 +451,11 @@ final class Topology {
     private boolean isExcluded(MemberId id, long now) {
         Member member = members.get(id);
         return !isLinked(id.scope())
-                || (member != null && foreign.contains(member.api()) && polled(id, now) == null);
+                || (member != null && foreign.contains(member.api()) && polledReport(id, now) == null);
     }
 
     private List<Candidate> primaries(boolean onlyConfirmed, long now) {
-        Primary current = confirmed(now);
+        Primary current = confirmedPrimary(now);
         Address address = addressOf(current);
         if (current != null && address != null && !isExcluded(current.member(), now)) {
             return List.of(new Candidate(address, false, current.member(), 0));
@@ -545,7 +545,7 @@ final class Topology {
     /// the cluster does not publish may be an alias of the primary, so it is judged by its
     /// timeline.
     boolean isDeposed(Login login, long now) {
-        Primary current = confirmed(now);
+        Primary current = confirmedPrimary(now);
         return current != null
                 && !isOn(current, login)
                 && (identity.isOther(login.facts().systemId())

@@ -18,7 +18,7 @@ public final class TrackingSocketFactory extends SocketFactory {
     private static final Driver PGJDBC = new Driver();
 
     /// Whether pgjdbc can load the classes of this driver.
-    static final boolean VISIBLE = isVisibleToPgjdbc();
+    static final boolean VISIBLE_TO_PGJDBC = isVisibleToPgjdbc();
 
     private final Sockets sockets = CURRENT.get();
 
@@ -29,7 +29,7 @@ public final class TrackingSocketFactory extends SocketFactory {
     static Connection connect(String url, Properties properties, Sockets sockets)
             throws SQLException {
         properties.setProperty("loginTimeout", "0");
-        if (VISIBLE) {
+        if (VISIBLE_TO_PGJDBC) {
             properties.putIfAbsent("socketFactory", TrackingSocketFactory.class.getName());
         }
         CURRENT.set(sockets);

@@ -40,7 +40,7 @@ public final class TrustedHostVerifier implements HostnameVerifier {
         if (!SslMode.of(properties).verifyPeerName()) {
             return;
         }
-        if (TrackingSocketFactory.VISIBLE && !hosts.isEmpty()) {
+        if (TrackingSocketFactory.VISIBLE_TO_PGJDBC && !hosts.isEmpty()) {
             Object own = properties.setProperty(VERIFIER, TrustedHostVerifier.class.getName());
             properties.compute(DELEGATE, (name, former) -> own);
             properties.setProperty(HOSTS, String.join(",", hosts));

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JsonTest {
 
     @Test
-    void readsNestedValues() throws IOException {
+    void reads_nested_values() throws IOException {
         Json json =
                 Json.parse(
                         " {\"a\": [1, {\"b\" : \"x\\\"\\u00e9\\n\"}, [], -1.5e+3], \"t\": true, \"n\": null}");
@@ -24,12 +24,12 @@ class JsonTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "<html>", "{\"a\" 1}", "{\"a\": 1", "[1,]", "\"\\uzzzz\""})
-    void rejectsOtherText(String text) {
+    void rejects_other_text(String text) {
         assertThatIOException().isThrownBy(() -> Json.parse(text));
     }
 
     @Test
-    void limitsTheDepth() {
+    void limits_the_depth() {
         assertThatIOException().isThrownBy(() -> Json.parse("[".repeat(100_000)));
     }
 }

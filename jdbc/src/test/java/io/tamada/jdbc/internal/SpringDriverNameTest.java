@@ -42,7 +42,7 @@ class SpringDriverNameTest {
     }
 
     @Test
-    void namesTheDriverOnlyForItsUrlAndOnlyAsADefault() {
+    void names_the_driver_only_for_its_url_and_only_as_a_default() {
         assertThat(driver(Map.of(URL, "jdbc:tamada://node1/shop")))
                 .isEqualTo("io.tamada.jdbc.TamadaDriver");
         assertThat(driver(Map.of(URL, "jdbc:tamada://node1/shop", DRIVER, "own"))).isEqualTo("own");
@@ -52,7 +52,7 @@ class SpringDriverNameTest {
     }
 
     @Test
-    void replacesPgjdbcOnlyWhileTheUrlIsItsOwn() {
+    void replaces_pgjdbc_only_while_the_url_is_its_own() {
         Map<String, Object> named =
                 Map.of(URL, "jdbc:tamada://node1/shop", DRIVER, "org.postgresql.Driver");
         Map<String, Object> plain = Map.of(URL, "jdbc:postgresql://node1/shop");

@@ -2,9 +2,9 @@ package io.tamada.jdbc.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tamada.jdbc.internal.Answer.Failure;
-import io.tamada.jdbc.internal.Answer.Report;
-import io.tamada.jdbc.internal.Answer.Role;
+import io.tamada.jdbc.internal.StatusPollResult.Failure;
+import io.tamada.jdbc.internal.StatusPollResult.Report;
+import io.tamada.jdbc.internal.StatusPollResult.Role;
 import java.net.ConnectException;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ class TopologyTest {
 
     private static final long LIMIT = 1024;
     private static final Target STANDBY = new Target(Target.Kind.STANDBY, Target.ANY_LAG, true);
-    private static final Answer.Data DATA = new Answer.Data("1", List.of());
+    private static final StatusPollResult.DataIdentity DATA = new StatusPollResult.DataIdentity("1", List.of());
     private static final ServerFacts FACTS = new ServerFacts(false, "shop", "1", 2, "notice");
 
     private final Topology topology = new Topology(Set.of(api("a"), api("b")), List.of(), "1");
@@ -83,14 +83,14 @@ class TopologyTest {
     }
 
     @Test
-    void aConfirmedPrimaryIsTheOnlyCandidate() {
+    void a_confirmed_primary_is_the_only_candidate() {
         healthy();
         fails("b", "c");
         assertThat(primaries()).containsExactly("a");
     }
 
     @Test
-    void aStandbyIsTriedAsThePrimaryWhileItHoldsTheLeaderKey() {
+    void a_standby_is_tried_as_the_primary_while_it_holds_the_leader_key() {
         healthy();
         reports("a", Role.STANDBY, 2);
         assertThat(primaries()).isEmpty();
@@ -111,7 +111,7 @@ class TopologyTest {
         "false, SUCCESSOR,         2, false",
         "false, STANDBY,           2, false"
     })
-    void onlyAConfirmedSuccessorDeposes(
+    void sessions_are_aborted_only_when_a_new_primary_is_confirmed(
             boolean stillLeads, Role role, long timeline, boolean deposed) {
         healthy();
         if (!stillLeads) {
@@ -122,7 +122,7 @@ class TopologyTest {
     }
 
     @Test
-    void theHolderOfTheKeyWinsOverAMemberThatCannotSeeIt() {
+    void the_holder_of_the_key_wins_over_a_member_that_cannot_see_it() {
         reports("b", Role.UNVERIFIED_LEADER, 3);
         lists("b", "a", "b");
         reports("a", Role.LEADER, 2);
@@ -130,7 +130,7 @@ class TopologyTest {
     }
 
     @Test
-    void aDelayedResponseOfTheFormerPrimaryChangesNothing() {
+    void a_delayed_response_of_the_former_primary_changes_nothing() {
         healthy();
         Report delayed = new Report("shop", "a", Role.LEADER, 2, DATA, null, Map.of(), ++now);
         reports("b", Role.LEADER, 3);
@@ -144,16 +144,16 @@ class TopologyTest {
     }
 
     @Test
-    void withoutAnyAnswerAllMembersAreTriedAndNoneIsDeposed() {
+    void without_any_answer_all_members_are_tried_and_none_is_deposed() {
         healthy();
         reports("c", Role.LEADER, 3);
-        now += Topology.FRESH;
+        now += Topology.MAX_REPORT_AGE;
         assertThat(primaries()).containsExactly("c", "a", "b");
         assertThat(Stream.of("a", "b", "c")).noneMatch(this::isDeposed);
     }
 
     @Test
-    void aPrimaryWithoutAgentIsRememberedUntilAnotherOneLeads() {
+    void a_primary_without_agent_is_remembered_until_another_one_leads() {
         healthy();
         fails("a");
         lists("b", "b", "c");
@@ -170,7 +170,7 @@ class TopologyTest {
     }
 
     @Test
-    void anUnlistedSeedIsTriedOnThePortOfTheOtherServers() {
+    void an_unlisted_seed_is_tried_on_the_port_of_the_other_servers() {
         fails("a");
         reports("b", Role.STANDBY, 2);
         lists("b", "b");
@@ -179,7 +179,7 @@ class TopologyTest {
     }
 
     @Test
-    void anAliasIsJudgedByItsTimeline() {
+    void an_alias_is_judged_by_its_timeline() {
         healthy();
         Candidate alias = new Candidate(new Address("alias", 5432), false, null, 0);
         assertThat(topology.isDeposed(new Login(alias, FACTS, null), now)).isFalse();
@@ -188,7 +188,7 @@ class TopologyTest {
     }
 
     @Test
-    void aMemberOfAnotherClusterIsIgnored() {
+    void a_member_of_another_cluster_is_ignored() {
         healthy();
         fails("a");
         topology.answered(
@@ -202,7 +202,7 @@ class TopologyTest {
     }
 
     @Test
-    void aPatroniThatReportsNoNameIsKnownByItsAddress() {
+    void a_patroni_that_reports_no_name_is_known_by_its_address() {
         topology.answered(
                 api("b"), new Report("shop", null, Role.LEADER, 1, DATA, null, Map.of(), now), now);
         lists("b", "a", "b");
@@ -210,10 +210,10 @@ class TopologyTest {
     }
 
     @Test
-    void aDcsWatchIsEnoughAndYieldsToANewerLeader() {
+    void a_dcs_watch_is_enough_and_yields_to_a_newer_leader() {
         List<Member> all = List.of(member("a"), member("b"), member("c"));
         topology.watched("shop", "1", all, "a", 1, now);
-        now += 10 * Topology.FRESH;
+        now += 10 * Topology.MAX_REPORT_AGE;
         assertThat(primaries()).containsExactly("a");
         topology.watched("shop", "1", all, "b", 2, ++now);
         assertThat(isDeposed("a")).isTrue();
@@ -222,7 +222,7 @@ class TopologyTest {
     }
 
     @Test
-    void standbysMustPassTheirCheck() {
+    void standbys_must_pass_their_check() {
         healthy();
         Target limited = new Target(Target.Kind.PREFER_STANDBY, LIMIT, true);
         assertThat(hosts(limited, true)).as("not checked yet").isEmpty();
@@ -239,7 +239,7 @@ class TopologyTest {
     }
 
     @Test
-    void aStandbyWithoutApiKeepsItsLastKnownTag() {
+    void a_standby_without_api_keeps_its_last_known_tag() {
         healthy();
         Member tagged = new Member("c", api("c"), new Address("c", 5432), true);
         topology.listed(api("a"), List.of(member("a"), member("b"), tagged), now);
@@ -255,7 +255,7 @@ class TopologyTest {
         "renamed, a, noon, false",
         "renamed, a, night, true"
     })
-    void aServerIsNotItsAddressOrItsName(
+    void a_server_is_recognized_when_its_address_or_name_changes(
             String name, String host, String started, boolean deposed) {
         healthy();
         topology.answered(
@@ -269,7 +269,7 @@ class TopologyTest {
     }
 
     @Test
-    void anyAndPreferPrimaryAlsoUseStandbys() {
+    void any_and_prefer_primary_also_use_standbys() {
         healthy();
         reports("a", Role.LEADER, 2, Map.of(LIMIT, false));
         reports("b", Role.STANDBY, 2, Map.of(LIMIT, true));
@@ -282,7 +282,7 @@ class TopologyTest {
     }
 
     @Test
-    void onlyAnAuthenticatedListAddsANameToVerify() {
+    void only_an_authenticated_list_adds_a_name_to_verify() {
         healthy();
         assertThat(topology.trustedHosts(login("c").server())).containsExactlyInAnyOrder("a", "b");
         Endpoint secure = new Endpoint(new Address("a", 8008), true);

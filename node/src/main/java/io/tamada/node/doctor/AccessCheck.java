@@ -40,27 +40,27 @@ final class AccessCheck implements Check {
 
         private final String database;
         private final String verb;
-        private final String without;
+        private final String consequence;
 
-        Purpose(String database, String verb, String without) {
+        Purpose(String database, String verb, String consequence) {
             this.database = database;
             this.verb = verb;
-            this.without = without;
+            this.consequence = consequence;
         }
     }
 
     @Override
     public List<Finding> examine(DiagnosticContext context) {
         List<Finding> found = new ArrayList<>();
-        password(context, "replication", found);
-        password(context, "superuser", found);
+        checkPassword(context, "replication", found);
+        checkPassword(context, "superuser", found);
         ServerSettings settings = context.settings();
         Source source = settings == null ? null : source(context, settings);
         if (settings == null || source == null) {
             return found;
         }
         HbaRules rules = HbaRules.of(source.lines());
-        rules.wrong()
+        rules.invalidLines()
                 .forEach(line ->
                         found.add(
                                 Topic.PG_HBA.problem(
@@ -80,12 +80,12 @@ final class AccessCheck implements Check {
                 && !source.admitsAgent()
                 && !own.host().startsWith("/")) {
             String host = own.host().equals("localhost") ? "127.0.0.1" : own.host();
-            connection(source, rules, host, settings.superuser, Purpose.MANAGE, found);
+            checkConnection(source, rules, host, settings.superuser, Purpose.MANAGE, found);
         }
         for (String host : hosts(context)) {
-            connection(source, rules, host, settings.replication, Purpose.STREAM, found);
+            checkConnection(source, rules, host, settings.replication, Purpose.STREAM, found);
             if (settings.repair.useRewind()) {
-                connection(source, rules, host, logins.rewindRole(), Purpose.REWIND, found);
+                checkConnection(source, rules, host, logins.rewindRole(), Purpose.REWIND, found);
             }
         }
         return found;
@@ -102,7 +102,7 @@ final class AccessCheck implements Check {
             return null;
         }
         // The other members log in to the primary.
-        List<String> configured = settings.hba.replacing(MemberRole.PRIMARY);
+        List<String> configured = settings.hba.forRole(MemberRole.PRIMARY);
         if (configured != null && !configured.isEmpty()) {
             return new Source("postgresql.pg_hba", configured, false);
         }
@@ -144,19 +144,19 @@ final class AccessCheck implements Check {
         return hosts;
     }
 
-    private static void password(DiagnosticContext context, String role, List<Finding> found) {
+    private static void checkPassword(DiagnosticContext context, String role, List<Finding> found) {
         String empty = "";
         if (empty.equals(context.text("postgresql", "authentication", role, "password"))) {
             found.add(
                     Topic.PG_HBA.warning(
-                            context.named("postgresql", "authentication", role, "password")
+                            context.nameAndLocation("postgresql", "authentication", role, "password")
                                     + ": is empty",
                             "PostgreSQL never accepts an empty password",
                             "set a password, or remove the setting and use certificates"));
         }
     }
 
-    private static void connection(
+    private static void checkConnection(
             Source source,
             HbaRules rules,
             String host,
@@ -168,7 +168,7 @@ final class AccessCheck implements Check {
         String aim = " to " + purpose.verb;
         boolean noTls = "disable".equals(role.tls().get("sslmode"));
         String problem =
-                switch (rules.asks(purpose.database, user, host, noTls)) {
+                switch (rules.evaluate(purpose.database, user, host, noTls)) {
                     case ADMITTED -> null;
                     case PASSWORD ->
                             role.password() == null && !LibpqDefaults.mayHavePassword(user)
@@ -184,14 +184,14 @@ final class AccessCheck implements Check {
             found.add(
                     Topic.PG_HBA.problem(
                             source.name() + " " + problem,
-                            purpose.without,
+                            purpose.consequence,
                             "add an entry such as: host %s %s %s scram-sha-256"
-                                    .formatted(purpose.database, user, column(host))));
+                                    .formatted(purpose.database, user, addressField(host))));
         }
     }
 
     /// Formats a host for the address field: a CIDR address or a host name.
-    private static String column(String host) {
+    private static String addressField(String host) {
         return host.contains(":") ? host + "/128" : host.matches("[0-9.]+") ? host + "/32" : host;
     }
 }

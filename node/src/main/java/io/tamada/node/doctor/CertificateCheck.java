@@ -38,8 +38,8 @@ final class CertificateCheck implements Check {
         CertificateExpiry all = new CertificateExpiry();
         Map<Path, List<X509Certificate>> authorities = new LinkedHashMap<>();
         boolean https = file(local.document().section("restapi"), "certfile") != null;
-        for (TlsFiles files : TlsFiles.all(local.storeSection())) {
-            if (!https && !files.section().equals(local.storeSection())) {
+        for (TlsFiles files : TlsFiles.all(local.dcsSection())) {
+            if (!https && !files.section().equals(local.dcsSection())) {
                 continue;
             }
             ConfigDocument section = local.document().section(files.section());
@@ -69,7 +69,7 @@ final class CertificateCheck implements Check {
             if (key == null
                     || !loaded.containsKey(file)
                     || found.equals(loaded.get(file))
-                    || PemFiles.belongTogether(
+                    || PemFiles.matchesCertificate(
                             PemFiles.privateKey(key, password), found.getFirst())) {
                 loaded.put(file, found);
             }

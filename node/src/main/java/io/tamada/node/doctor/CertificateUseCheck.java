@@ -43,40 +43,40 @@ final class CertificateUseCheck implements Check {
                                 .patched(
                                         ConfigDocument.of(Map.of("postgresql", postgresql.root()))),
                         new ArrayList<>());
-        store(local, review);
+        checkDcs(local, review);
         String unreachable = "tamadactl and other clients that verify it cannot reach this member";
-        review.purpose("restapi.certfile", Purpose.SERVER, Severity.WARNING, unreachable);
-        review.name(
+        review.checkPurpose("restapi.certfile", Purpose.SERVER, Severity.WARNING, unreachable);
+        review.checkHostName(
                 "restapi.certfile",
                 "restapi.connect_address",
                 CertificateScope::covers,
                 "tamadactl and other clients that verify that name reject the connection");
-        review.purpose(
+        review.checkPurpose(
                 "ctl.certfile",
                 Purpose.CLIENT,
                 Severity.WARNING,
                 "members with restapi.verify_client reject this member and its tamadactl");
-        postgres(review);
+        checkPostgres(review);
         return review.found();
     }
 
     /// Checks the certificate for the DCS, which is set by `cert` or `certfile`, depending on the
     /// DCS. The embedded DCS always verifies both the client and the server.
-    private static void store(LocalConfiguration local, Review review) {
-        String section = local.storeSection();
-        review.purpose(
+    private static void checkDcs(LocalConfiguration local, Review review) {
+        String section = local.dcsSection();
+        review.checkPurpose(
                 section + ".cert",
                 Purpose.CLIENT,
                 Severity.WARNING,
                 "a DCS that verifies client certificates rejects this member and its tamadactl");
-        Severity severity = local.storePeers().isEmpty() ? Severity.WARNING : Severity.CRITICAL;
-        review.purpose(
+        Severity severity = local.dcsPeers().isEmpty() ? Severity.WARNING : Severity.CRITICAL;
+        review.checkPurpose(
                 section + ".certfile",
                 Purpose.CLIENT,
                 severity,
                 "the DCS rejects TLS connections from this member and its tamadactl");
-        if (local.storeListenSetting().isPresent()) {
-            review.purpose(
+        if (local.dcsListenSetting().isPresent()) {
+            review.checkPurpose(
                     section + ".certfile",
                     Purpose.SERVER,
                     severity,
@@ -84,24 +84,24 @@ final class CertificateUseCheck implements Check {
         }
     }
 
-    private static void postgres(Review review) {
+    private static void checkPostgres(Review review) {
         List<String> modes = new ArrayList<>();
         for (String role : ROLES) {
             String login = "postgresql.authentication." + role;
-            review.purpose(
+            review.checkPurpose(
                     login + ".sslcert",
                     Purpose.CLIENT,
                     Severity.WARNING,
                     "a server that verifies client certificates rejects this login");
             modes.add(Objects.toString(review.text(login + ".sslmode")));
         }
-        review.purpose(
+        review.checkPurpose(
                 SERVER_FILE,
                 Purpose.SERVER,
                 Severity.WARNING,
                 "logins that verify the server's certificate fail");
         if (modes.contains("verify-full")) {
-            review.name(
+            review.checkHostName(
                     SERVER_FILE,
                     "postgresql.connect_address",
                     (scope, host) -> scope.covers(host) || scope.hasName(host),
@@ -112,7 +112,7 @@ final class CertificateUseCheck implements Check {
     /// Collects the findings of a configuration. Settings are given by their dotted names.
     private record Review(ConfigDocument settings, List<Finding> found) {
 
-        void purpose(String setting, Purpose purpose, Severity severity, String why) {
+        void checkPurpose(String setting, Purpose purpose, Severity severity, String why) {
             if (read(setting).filter(scope -> !scope.allows(purpose)).isPresent()) {
                 found.add(
                         Topic.TLS.finding(
@@ -128,7 +128,7 @@ final class CertificateUseCheck implements Check {
         /// Checks that a certificate includes the host name that clients connect to.
         ///
         /// @param address the name of the setting that contains that host
-        void name(
+        void checkHostName(
                 String setting,
                 String address,
                 BiPredicate<CertificateScope, String> accepted,

@@ -35,26 +35,26 @@ final class DataDirectoryCheck implements Check {
     public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
         List<Finding> found = new ArrayList<>();
         Path data = context.dataDir();
-        if (unusable(data).isPresent()) {
+        if (accessProblem(data).isPresent()) {
             // The preflight checks have reported this, and all other checks would fail for the same
             // reason.
             return found;
         }
         if (context.hasData()) {
-            access(context, data, found);
-            structure(context, data, found);
-            control(context, data, found);
+            checkPermissions(context, data, found);
+            checkStructure(context, data, found);
+            checkControlFile(context, data, found);
         } else if (Files.isDirectory(data)) {
-            foreign(context, found);
+            checkUnrelatedFiles(context, found);
         }
-        bootstrap(context, found);
-        customConf(context, found);
-        divergedWal(context, found);
+        checkBootstrap(context, found);
+        checkCustomConf(context, found);
+        checkDivergedWalDirectory(context, found);
         return found;
     }
 
     /// Returns why this user can neither use nor create the directory, with the remedy.
-    static Optional<String> unusable(Path directory) {
+    static Optional<String> accessProblem(Path directory) {
         String user = "user '" + System.getProperty("user.name", "?") + "'";
         Path nearest = directory;
         while (nearest != null && !Files.exists(nearest)) {
@@ -79,7 +79,7 @@ final class DataDirectoryCheck implements Check {
                         : "'%s' is a file; specify a directory".formatted(directory));
     }
 
-    private static void divergedWal(DiagnosticContext context, List<Finding> found) {
+    private static void checkDivergedWalDirectory(DiagnosticContext context, List<Finding> found) {
         ServerSettings settings = context.settings();
         Finding obstacle = settings == null ? null : Rejoin.checkPlaceForWal(settings).orElse(null);
         if (obstacle != null) {
@@ -91,7 +91,7 @@ final class DataDirectoryCheck implements Check {
         }
     }
 
-    private static void access(DiagnosticContext context, Path data, List<Finding> found) {
+    private static void checkPermissions(DiagnosticContext context, Path data, List<Finding> found) {
         try {
             Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(data);
             if (permissions.contains(PosixFilePermission.GROUP_WRITE)
@@ -100,7 +100,7 @@ final class DataDirectoryCheck implements Check {
                     || permissions.contains(PosixFilePermission.OTHERS_EXECUTE)) {
                 found.add(
                         Topic.DATA_DIRECTORY.problem(
-                                context.named("postgresql", "data_dir")
+                                context.nameAndLocation("postgresql", "data_dir")
                                         + ": other users have access to "
                                         + data,
                                 "PostgreSQL does not start if other users have access to the data directory",
@@ -124,7 +124,7 @@ final class DataDirectoryCheck implements Check {
         }
     }
 
-    private static void structure(DiagnosticContext context, Path data, List<Finding> found)
+    private static void checkStructure(DiagnosticContext context, Path data, List<Finding> found)
             throws InterruptedException {
         if (!Files.isRegularFile(data.resolve("global/pg_control"))) {
             found.add(
@@ -162,7 +162,7 @@ final class DataDirectoryCheck implements Check {
         }
     }
 
-    private static void control(DiagnosticContext context, Path data, List<Finding> found)
+    private static void checkControlFile(DiagnosticContext context, Path data, List<Finding> found)
             throws InterruptedException {
         Path program = new Programs(context).find("pg_controldata");
         if (program == null || !Files.isRegularFile(data.resolve("global/pg_control"))) {
@@ -185,7 +185,7 @@ final class DataDirectoryCheck implements Check {
                             "restore from a backup, or empty the directory so that it is cloned again"));
         }
         Map<String, String> values = ControlFile.parse(result.out());
-        identity(context, values.get("Database system identifier"), found);
+        checkSystemIdentifier(context, values.get("Database system identifier"), found);
         boolean hints = "on".equals(values.get("wal_log_hints setting"));
         boolean checksums = !"0".equals(values.getOrDefault("Data page checksum version", "0"));
         if (context.isOn(PostgresKeys.USE_PG_REWIND) && !hints && !checksums) {
@@ -197,7 +197,7 @@ final class DataDirectoryCheck implements Check {
         }
     }
 
-    private static void identity(
+    private static void checkSystemIdentifier(
             DiagnosticContext context, @Nullable String own, List<Finding> found) {
         ClusterView view = context.view();
         SystemId cluster = view == null ? null : view.systemId();
@@ -218,7 +218,7 @@ final class DataDirectoryCheck implements Check {
 
     /// Checks a directory without data for unrelated files. The manager knows which files belong to
     /// PostgreSQL.
-    private static void foreign(DiagnosticContext context, List<Finding> found)
+    private static void checkUnrelatedFiles(DiagnosticContext context, List<Finding> found)
             throws InterruptedException {
         try {
             PostgresSettings settings =
@@ -250,7 +250,7 @@ final class DataDirectoryCheck implements Check {
     }
 
     /// Warns if the cluster does not exist and this member cannot bootstrap it.
-    private static void bootstrap(DiagnosticContext context, List<Finding> found) {
+    private static void checkBootstrap(DiagnosticContext context, List<Finding> found) {
         ClusterView view = context.view();
         boolean noCluster =
                 view != null
@@ -267,7 +267,7 @@ final class DataDirectoryCheck implements Check {
         }
     }
 
-    private static void customConf(DiagnosticContext context, List<Finding> found) {
+    private static void checkCustomConf(DiagnosticContext context, List<Finding> found) {
         String file = DiagnosticContext.text(context.postgresql(), "custom_conf");
         if (file != null && !file.isBlank() && !Files.isReadable(Path.of(file))) {
             found.add(

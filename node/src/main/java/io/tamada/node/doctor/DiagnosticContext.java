@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param local a configuration without fatal findings
 /// @param findings the findings of the validation and the preflight checks
 /// @param environment the process environment
-/// @param serverRuns whether a postmaster is running on this data directory
+/// @param isServerRunning whether a postmaster is running on this data directory
 /// @param view the cluster state in the DCS; null if the DCS is unreachable
 public record DiagnosticContext(
         LocalConfiguration local,
@@ -37,7 +37,7 @@ public record DiagnosticContext(
         Map<String, String> environment,
         Machine machine,
         TimeSource time,
-        boolean serverRuns,
+        boolean isServerRunning,
         @Nullable ClusterView view) {
 
     /// Returns the context of the checks that need only the configuration.
@@ -46,15 +46,15 @@ public record DiagnosticContext(
                 local, List.of(), Map.of(), new LinuxMachine(), time, false, null);
     }
 
-    DiagnosticContext seeing(ClusterView seen) {
-        return new DiagnosticContext(local, findings, environment, machine, time, serverRuns, seen);
+    DiagnosticContext withView(ClusterView seen) {
+        return new DiagnosticContext(local, findings, environment, machine, time, isServerRunning, seen);
     }
 
     /// Returns the dynamic configuration from the DCS, else the initial one of a new cluster.
     ConfigDocument dynamic() {
         ClusterView seen = view;
         Versioned<ConfigDocument> stored = seen == null ? null : seen.config();
-        return stored == null ? local.firstDynamic() : stored.value();
+        return stored == null ? local.initialDynamicConfig() : stored.value();
     }
 
     ClusterSettings cluster() {
@@ -93,20 +93,20 @@ public record DiagnosticContext(
     }
 
     /// Returns the name of a setting and the location where it is set.
-    String named(String... path) {
-        return String.join(".", path) + " (" + local.placeOf(path) + ")";
+    String nameAndLocation(String... path) {
+        return String.join(".", path) + " (" + local.locationOf(path) + ")";
     }
 
     /// Prefixes the message of a finding with the name of its setting and the location where that
     /// is set.
-    Finding located(Finding found) {
+    Finding withLocation(Finding found) {
         return found.subject().isEmpty()
                 ? found
                 : new Finding(
                         found.code(),
                         found.severity(),
                         found.subject(),
-                        named(found.subject().split("\\.", -1)) + ": " + found.message(),
+                        nameAndLocation(found.subject().split("\\.", -1)) + ": " + found.message(),
                         found.consequence(),
                         found.remedy());
     }
@@ -156,25 +156,25 @@ public record DiagnosticContext(
     /// Returns the hosts in the section of the embedded DCS.
     private Set<String> partnerHosts() {
         Set<String> hosts = new LinkedHashSet<>();
-        local.storePeers()
+        local.dcsPeers()
                 .forEach(partner ->
                         HostPort.parse(partner, 0).ifPresent(p -> hosts.addAll(p.hosts())));
         return hosts;
     }
 
     /// Returns the number of known members, including this one.
-    int members() {
+    int memberCount() {
         ClusterView seen = view;
         int known = 1;
         if (seen != null) {
             known = seen.members().size() + (seen.member(local.name()) == null ? 1 : 0);
         }
-        return Math.max(known, 1 + local.storePeers().size());
+        return Math.max(known, 1 + local.dcsPeers().size());
     }
 
     /// Whether the members run the DCS themselves, so that it is unreachable until they start.
-    boolean storeIsEmbedded() {
-        return local.storeListenSetting().isPresent();
+    boolean isDcsEmbedded() {
+        return local.dcsListenSetting().isPresent();
     }
 
     /// Whether a Boolean setting of the effective `postgresql` section is on.

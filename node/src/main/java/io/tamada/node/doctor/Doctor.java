@@ -57,14 +57,14 @@ public final class Doctor {
     public static List<Diagnostic> beforeStart(
             LocalConfiguration local, Path dataDir, Programs programs) {
         return Stream.concat(
-                        DataDirectoryCheck.unusable(dataDir).stream()
+                        DataDirectoryCheck.accessProblem(dataDir).stream()
                                 .map(text ->
                                         new Diagnostic(
                                                 Diagnostic.Severity.REFUSED,
-                                                local.placeOf("postgresql", "data_dir"),
+                                                local.locationOf("postgresql", "data_dir"),
                                                 "postgresql.data_dir",
                                                 text)),
-                        ProgramsCheck.absent(local, programs).stream())
+                        ProgramsCheck.missingExecutables(local, programs).stream())
                 .toList();
     }
 
@@ -77,7 +77,7 @@ public final class Doctor {
                     .map(found ->
                             new Diagnostic(
                                     Diagnostic.Severity.NOTICE,
-                                    local.placeOf(found.subject().split("\\.", -1)),
+                                    local.locationOf(found.subject().split("\\.", -1)),
                                     found.subject(),
                                     found.text()))
                     .toList();
@@ -93,20 +93,20 @@ public final class Doctor {
     /// @return the distinct findings; empty if there are none
     public static List<Finding> examine(DiagnosticContext context, DcsProviders providers)
             throws InterruptedException {
-        return examine(context, StoreProbe.to(context, providers));
+        return examine(context, DcsProbe.run(context, providers));
     }
 
-    static List<Finding> examine(DiagnosticContext context, StoreProbe probe)
+    static List<Finding> examine(DiagnosticContext context, DcsProbe probe)
             throws InterruptedException {
         DiagnosticContext seen =
                 probe.result() instanceof ReadResult.Seen(var view)
-                        ? context.seeing(view)
+                        ? context.withView(view)
                         : context;
-        List<Finding> found = new ArrayList<>(new StoreCheck(probe).examine(seen));
+        List<Finding> found = new ArrayList<>(new DcsCheck(probe).examine(seen));
         found.addAll(run(checks(), seen));
         // Problems first, then in the order of the checks.
         return found.stream()
-                .map(seen::located)
+                .map(seen::withLocation)
                 .distinct()
                 .sorted(java.util.Comparator.comparing(Finding::severity).reversed())
                 .toList();

@@ -47,7 +47,7 @@ public final class FencingCheck implements Check {
         return Optional.of(
                 new Diagnostic(
                         Diagnostic.Severity.REFUSED,
-                        local.placeOf("lease_guard"),
+                        local.locationOf("lease_guard"),
                         "lease_guard",
                         "there is no watchdog, and the lease guard cannot be started: "
                                 + guardFailure
@@ -87,7 +87,7 @@ public final class FencingCheck implements Check {
     @Override
     public List<Finding> examine(DiagnosticContext context) {
         List<Finding> found = new ArrayList<>();
-        guard(context, found);
+        checkLeaseGuard(context, found);
 
         if (guardMode(context.local()) == LeaseGuard.Mode.OFF && !hasWatchdog(context.local())) {
             found.add(
@@ -98,8 +98,8 @@ public final class FencingCheck implements Check {
         }
         WatchdogSettings watchdog = watchdog(context.local());
         if (watchdog != null) {
-            device(context, watchdog, found);
-            margin(context, found);
+            checkDevice(context, watchdog, found);
+            checkSafetyMargin(context, found);
         }
         return found;
     }
@@ -127,7 +127,7 @@ public final class FencingCheck implements Check {
         }
     }
 
-    private static void guard(DiagnosticContext context, List<Finding> found) {
+    private static void checkLeaseGuard(DiagnosticContext context, List<Finding> found) {
 
         String failure = guardFailure(context.local(), context.machine());
         if (failure == null) {
@@ -153,22 +153,22 @@ public final class FencingCheck implements Check {
                                 remedy));
     }
 
-    private static void device(
+    private static void checkDevice(
             DiagnosticContext context, WatchdogSettings watchdog, List<Finding> found) {
         boolean required = watchdog.mode() == WatchdogSettings.Mode.REQUIRED;
         String given = context.text("watchdog", "device");
         Path device = watchdog.device();
-        boolean there = Files.exists(device);
-        if (there ? Files.isWritable(device) : !required && given == null) {
+        boolean deviceExists = Files.exists(device);
+        if (deviceExists ? Files.isWritable(device) : !required && given == null) {
             return;
         }
         String what =
-                context.named("watchdog", "device")
+                context.nameAndLocation("watchdog", "device")
                         + ": "
                         + device
-                        + (there ? " is not writable by this user" : " does not exist");
+                        + (deviceExists ? " is not writable by this user" : " does not exist");
         String remedy =
-                there
+                deviceExists
                         ? "grant this user write access with a udev rule"
                         : "load a driver (modprobe softdog), specify another device, or set watchdog.mode: off";
         found.add(
@@ -183,7 +183,7 @@ public final class FencingCheck implements Check {
                                 remedy));
     }
 
-    private static void margin(DiagnosticContext context, List<Finding> found) {
+    private static void checkSafetyMargin(DiagnosticContext context, List<Finding> found) {
         Duration ttl = context.cluster().timings().ttl();
         long set = Values.integer(context.text("watchdog", "safety_margin")).orElse(0);
         long given = set < 0 ? ttl.toSeconds() / 2 : set;
@@ -193,7 +193,7 @@ public final class FencingCheck implements Check {
                     Topic.WATCHDOG.warning(
                             "%s: does not fit a ttl of %d s"
                                     .formatted(
-                                            context.named("watchdog", "safety_margin"),
+                                            context.nameAndLocation("watchdog", "safety_margin"),
                                             ttl.toSeconds()),
                             "it leaves too little time to renew the lease, so a margin of "
                                     + used

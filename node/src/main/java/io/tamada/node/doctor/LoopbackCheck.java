@@ -33,10 +33,10 @@ final class LoopbackCheck implements Check {
         LocalConfiguration local = context.local();
         Set<String> others = context.otherHosts();
         List<Port> ports = new ArrayList<>();
-        local.storeListenSetting()
+        local.dcsListenSetting()
                 .map(key ->
                         new Port(
-                                local.storeSection(),
+                                local.dcsSection(),
                                 key,
                                 "self_addr",
                                 "bind_addr",

@@ -60,7 +60,7 @@ final class MembersCheck implements Check {
     private static void compare(
             Peer peer, PeerClock clock, Instant before, Instant after, List<Finding> found) {
         switch (clock) {
-            case PeerClock.Silent(String problem) ->
+            case PeerClock.ClockUnknown(String problem) ->
                     found.add(
                             Topic.MEMBERS.warning(
                                     "the REST API of "

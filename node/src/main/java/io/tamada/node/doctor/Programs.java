@@ -75,7 +75,7 @@ public final class Programs {
     PgVersion version(Path program) throws InterruptedException {
         CommandResult result =
                 new CommandRunner()
-                        .run(Command.of(program.toString(), "--version"), Binaries.QUICK);
+                        .run(Command.of(program.toString(), "--version"), Binaries.SHORT_TIMEOUT);
         return result.succeeded() ? PgVersion.parse(result.out()) : PgVersion.UNKNOWN;
     }
 }

@@ -25,12 +25,12 @@ final class ProgramsCheck implements Check {
     @Override
     public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
         List<Finding> found = new ArrayList<>();
-        versions(context, found);
-        commands(context, found);
+        checkVersions(context, found);
+        checkCommands(context, found);
         return found;
     }
 
-    static Optional<Diagnostic> absent(LocalConfiguration local, Programs programs) {
+    static Optional<Diagnostic> missingExecutables(LocalConfiguration local, Programs programs) {
         List<String> absent =
                 Stream.of(
                                 "postgres",
@@ -54,7 +54,7 @@ final class ProgramsCheck implements Check {
                         absent.stream().anyMatch(ESSENTIAL::contains)
                                 ? Diagnostic.Severity.REFUSED
                                 : Diagnostic.Severity.INVALID,
-                        local.placeOf("postgresql", "bin_dir"),
+                        local.locationOf("postgresql", "bin_dir"),
                         "postgresql.bin_dir",
                         "the PostgreSQL executables %s were not found in %s; install PostgreSQL, or set bin_dir to the directory that contains them (Debian: /usr/lib/postgresql/VERSION/bin)"
                                 .formatted(
@@ -66,7 +66,7 @@ final class ProgramsCheck implements Check {
                                                 : "'" + programs.directory() + "'")));
     }
 
-    private static void versions(DiagnosticContext context, List<Finding> found)
+    private static void checkVersions(DiagnosticContext context, List<Finding> found)
             throws InterruptedException {
         Programs programs = new Programs(context);
         Path server = programs.find("postgres");
@@ -95,7 +95,7 @@ final class ProgramsCheck implements Check {
         }
 
         for (String name : List.of("pg_ctl", "initdb", "pg_controldata", "pg_basebackup")) {
-            same(programs, name, server, version, found);
+            checkSameVersion(programs, name, server, version, found);
         }
         if (context.isOn(PostgresKeys.USE_PG_REWIND)) {
             if (programs.find("pg_rewind") == null) {
@@ -107,12 +107,12 @@ final class ProgramsCheck implements Check {
                                 "a former primary with diverged WAL must be reinitialized to rejoin the cluster",
                                 "install it (it is part of the server package), or set use_pg_rewind to false"));
             } else {
-                same(programs, "pg_rewind", server, version, found);
+                checkSameVersion(programs, "pg_rewind", server, version, found);
             }
         }
     }
 
-    private static void same(
+    private static void checkSameVersion(
             Programs programs, String name, Path server, PgVersion version, List<Finding> found)
             throws InterruptedException {
         Path program = programs.find(name);
@@ -132,10 +132,10 @@ final class ProgramsCheck implements Check {
         }
     }
 
-    private static void commands(DiagnosticContext context, List<Finding> found) {
+    private static void checkCommands(DiagnosticContext context, List<Finding> found) {
         if (context.postgresql().at("callbacks") instanceof Map<?, ?> callbacks) {
             callbacks.forEach((event, command) ->
-                    command(
+                    checkCommand(
                             context,
                             "postgresql.callbacks." + event,
                             command,
@@ -143,7 +143,7 @@ final class ProgramsCheck implements Check {
                             found));
         }
         for (String key : List.of("pre_promote", "before_stop")) {
-            command(
+            checkCommand(
                     context,
                     "postgresql." + key,
                     context.postgresql().at(key),
@@ -157,7 +157,7 @@ final class ProgramsCheck implements Check {
                     .map(String::valueOf)
                     .filter(method -> !method.equals("basebackup"))
                     .forEach(method ->
-                            command(
+                            checkCommand(
                                     context,
                                     "postgresql." + method + ".command",
                                     context.postgresql().at(method, "command") == null
@@ -167,7 +167,7 @@ final class ProgramsCheck implements Check {
                                     found));
         }
         for (String key : List.of("post_bootstrap", "post_init")) {
-            command(
+            checkCommand(
                     context,
                     "bootstrap." + key,
                     context.local().document().at("bootstrap", key),
@@ -176,7 +176,7 @@ final class ProgramsCheck implements Check {
         }
         String method = context.text("bootstrap", "method");
         if (method != null) {
-            command(
+            checkCommand(
                     context,
                     "bootstrap." + method + ".command",
                     context.local().document().at("bootstrap", method, "command"),
@@ -185,7 +185,7 @@ final class ProgramsCheck implements Check {
         }
     }
 
-    private static void command(
+    private static void checkCommand(
             DiagnosticContext context,
             String setting,
             @Nullable Object value,

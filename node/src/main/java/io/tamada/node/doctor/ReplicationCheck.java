@@ -13,22 +13,22 @@ final class ReplicationCheck implements Check {
     private static final long DEFAULT_LIMIT = 10;
 
     /// A base backup uses two connections.
-    private static final long BACKUP = 2;
+    private static final long BACKUP_CONNECTIONS = 2;
 
     @Override
     public List<Finding> examine(DiagnosticContext context) {
         List<Finding> found = new ArrayList<>();
         ClusterSettings cluster = context.cluster();
-        int others = context.members() - 1;
-        atLeast(
+        int others = context.memberCount() - 1;
+        checkMinimum(
                 context,
                 "max_wal_senders",
-                others + BACKUP,
-                others + " other members and " + BACKUP + " base backup connections",
+                others + BACKUP_CONNECTIONS,
+                others + " other members and " + BACKUP_CONNECTIONS + " base backup connections",
                 found);
         if (cluster.useSlots()) {
             int permanent = cluster.permanentSlots().size();
-            atLeast(
+            checkMinimum(
                     context,
                     "max_replication_slots",
                     others + (long) permanent,
@@ -38,7 +38,7 @@ final class ReplicationCheck implements Check {
         return found;
     }
 
-    private static void atLeast(
+    private static void checkMinimum(
             DiagnosticContext context,
             String name,
             long needed,

@@ -27,7 +27,7 @@ final class ResourceCheck implements Check {
     @Override
     public List<Finding> examine(DiagnosticContext context) {
         List<Finding> found = new ArrayList<>();
-        disk(context, found);
+        checkDiskSpace(context, found);
         Map<String, Long> limits = context.machine().hardLimits();
         Long files = limits.get("Max open files");
         if (files != null && files < FILES_MIN) {
@@ -54,7 +54,7 @@ final class ResourceCheck implements Check {
         return found;
     }
 
-    private static void disk(DiagnosticContext context, List<Finding> found) {
+    private static void checkDiskSpace(DiagnosticContext context, List<Finding> found) {
         OptionalLong usable = context.machine().usableBytes(context.dataDir());
         if (usable.isEmpty()) {
             return;
@@ -65,7 +65,7 @@ final class ResourceCheck implements Check {
         if (free < needed) {
             found.add(
                     Topic.DISK.problem(
-                            context.named("postgresql", "data_dir")
+                            context.nameAndLocation("postgresql", "data_dir")
                                     + ": "
                                     + free / MEGABYTE
                                     + " MB are free on the file system of "
@@ -87,7 +87,7 @@ final class ResourceCheck implements Check {
         if (server == null || settings == null) {
             return null;
         }
-        try (Connection connection = new LoginRehearsal(settings).superuser(server);
+        try (Connection connection = new LoginRehearsal(settings).connectAsSuperuser(server);
                 Statement statement = connection.createStatement();
                 ResultSet row =
                         statement.executeQuery(

@@ -34,7 +34,7 @@ final class RestAccessCheck implements Check {
             RestSettings settings = RestSettings.of(section);
             PeerSettings peers = PeerSettings.of(local.document().section("ctl"), section);
             return Stream.concat(
-                            onlyMembers(settings).stream(), untrusted(settings, peers).stream())
+                            checkAccessControl(settings).stream(), checkCertificateTrust(settings, peers).stream())
                     .toList();
         } catch (IllegalArgumentException _) {
             // The validation reports it.
@@ -42,7 +42,7 @@ final class RestAccessCheck implements Check {
         }
     }
 
-    private static Optional<Finding> onlyMembers(RestSettings settings) {
+    private static Optional<Finding> checkAccessControl(RestSettings settings) {
         String host = settings.listen().host();
         boolean exposed = host.isEmpty() || !HostNames.isLoopback(host);
         return exposed && settings.admitsOnlyMembers()
@@ -58,7 +58,7 @@ final class RestAccessCheck implements Check {
 
     /// Checks this member's certificate against its own trusted CAs, assuming that the other
     /// members trust the same CAs.
-    private static Optional<Finding> untrusted(RestSettings settings, PeerSettings peers) {
+    private static Optional<Finding> checkCertificateTrust(RestSettings settings, PeerSettings peers) {
         RestSettings.Tls tls = settings.tls();
         if (tls == null || peers.verification() == PeerSettings.Verification.NONE) {
             return Optional.empty();

@@ -18,7 +18,7 @@ final class SecretsCheck implements Check {
     @Override
     public List<Finding> examine(DiagnosticContext context) {
         List<Finding> found = new ArrayList<>(readableFiles(context.local()));
-        passwordFile(context, found);
+        checkPasswordFile(context, found);
         return found;
     }
 
@@ -27,17 +27,17 @@ final class SecretsCheck implements Check {
     static List<Finding> readableFiles(LocalConfiguration local) {
         List<Finding> found = new ArrayList<>();
         for (String role : List.of("superuser", "replication", "rewind")) {
-            file(local, role, found);
+            checkPermissions(local, role, found);
         }
         return found.stream().distinct().toList();
     }
 
-    private static void file(LocalConfiguration local, String role, List<Finding> found) {
+    private static void checkPermissions(LocalConfiguration local, String role, List<Finding> found) {
         String[] path = {"postgresql", "authentication", role, "password"};
         if (local.document().at(path) == null) {
             return;
         }
-        String source = local.placeOf(path).source();
+        String source = local.locationOf(path).source();
         try {
             boolean open =
                     Files.exists(Path.of(source))
@@ -56,7 +56,7 @@ final class SecretsCheck implements Check {
         }
     }
 
-    private static void passwordFile(DiagnosticContext context, List<Finding> found) {
+    private static void checkPasswordFile(DiagnosticContext context, List<Finding> found) {
         String given = context.text("postgresql", "pgpass");
         if (given == null || given.isBlank()) {
             return;
@@ -65,7 +65,7 @@ final class SecretsCheck implements Check {
         if (!Pgpass.isWritable(file)) {
             found.add(
                     Topic.SECRETS.problem(
-                            context.named("postgresql", "pgpass")
+                            context.nameAndLocation("postgresql", "pgpass")
                                     + ": "
                                     + file
                                     + " is not writable by this user",

@@ -8,7 +8,7 @@ import io.tamada.io.host.HostNames;
 import io.tamada.pg.health.ServerChecks;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.LoginRehearsal;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
@@ -27,10 +27,10 @@ final class ServerCheck implements Check {
     @Override
     public List<Finding> examine(DiagnosticContext context) throws InterruptedException {
         ServerSettings settings = context.settings();
-        return settings == null ? List.of() : new Visit(context, settings).run();
+        return settings == null ? List.of() : new CheckRun(context, settings).run();
     }
 
-    private static final class Visit {
+    private static final class CheckRun {
         private final DiagnosticContext context;
         private final ServerSettings settings;
         private final LoginRehearsal logins;
@@ -39,7 +39,7 @@ final class ServerCheck implements Check {
         /// A refused password is not tried again, because repeated failures can lock the account.
         private boolean replicationPasswordRefused;
 
-        Visit(DiagnosticContext context, ServerSettings settings) {
+        CheckRun(DiagnosticContext context, ServerSettings settings) {
             this.context = context;
             this.settings = settings;
             logins = new LoginRehearsal(settings);
@@ -52,18 +52,18 @@ final class ServerCheck implements Check {
             if (leader != null
                     && upstream != null
                     && !leader.name().equals(context.local().name())) {
-                replicate(upstream, "the leader " + leader.name());
+                checkReplicationLogin(upstream, "the leader " + leader.name());
             }
-            if (context.serverRuns()) {
-                own();
+            if (context.isServerRunning()) {
+                checkLocalServer();
             }
             return found;
         }
 
-        private void own() throws InterruptedException {
+        private void checkLocalServer() throws InterruptedException {
             ServerAddress address = logins.localAddress();
             String user = settings.superuser.usernameOrSystemUser();
-            try (KeptSession sql = new KeptSession(_ -> logins.superuser(address))) {
+            try (PersistentSession sql = new PersistentSession(_ -> logins.connectAsSuperuser(address))) {
                 if (!"on".equals(sql.one(LOGIN_TIMEOUT, "SHOW is_superuser"))) {
                     found.add(
                             Topic.SERVER.problem(
@@ -72,7 +72,7 @@ final class ServerCheck implements Check {
                                     "ALTER ROLE " + user + " SUPERUSER"));
                     return;
                 }
-                replicationRole(sql);
+                checkReplicationRole(sql);
                 if (settings.repair.useRewind() && "off".equals(sql.one("SHOW full_page_writes"))) {
                     found.add(
                             Topic.REWIND.warning(
@@ -112,19 +112,19 @@ final class ServerCheck implements Check {
             }
         }
 
-        private void replicationRole(KeptSession sql) throws SQLException {
+        private void checkReplicationRole(PersistentSession sql) throws SQLException {
             String user = settings.replication.usernameOrSystemUser();
-            String may =
+            String canReplicate =
                     sql.one(
                             "SELECT rolreplication OR rolsuper FROM pg_roles WHERE rolname = "
                                     + Sql.literal(user));
-            if (may == null) {
+            if (canReplicate == null) {
                 found.add(
                         Topic.SERVER.problem(
                                 "role " + user + " does not exist",
                                 "standbys connect as this role, and cannot replicate without it",
                                 "CREATE ROLE " + user + " LOGIN REPLICATION PASSWORD '...'"));
-            } else if (may.equals("f")) {
+            } else if (canReplicate.equals("f")) {
                 found.add(
                         Topic.SERVER.problem(
                                 "role " + user + " does not have the REPLICATION attribute",
@@ -140,17 +140,17 @@ final class ServerCheck implements Check {
                 // because a standby would connect from another address.
                 if (HostNames.hiddenLoopback(published.host()).isEmpty()
                         || HostNames.isSingleHost(published.host(), context.otherHosts())) {
-                    replicate(published, "PostgreSQL at " + published.urlForm());
+                    checkReplicationLogin(published, "PostgreSQL at " + published.urlForm());
                 }
             }
         }
 
-        private void replicate(ServerAddress address, String server) {
+        private void checkReplicationLogin(ServerAddress address, String server) {
             if (replicationPasswordRefused) {
                 return;
             }
             try {
-                logins.replicate(address);
+                logins.tryReplicationLogin(address);
             } catch (SQLException e) {
                 replicationPasswordRefused = Sql.isPasswordRefused(e);
                 found.add(

@@ -22,7 +22,7 @@ final class TlsCheck implements Check {
     @Override
     public List<Finding> examine(DiagnosticContext context) {
         List<Finding> found = new ArrayList<>();
-        TlsFiles.all(context.local().storeSection()).forEach(files -> check(context, files, found));
+        TlsFiles.all(context.local().dcsSection()).forEach(files -> check(context, files, found));
         return found;
     }
 
@@ -39,12 +39,12 @@ final class TlsCheck implements Check {
         String given = context.text(files.section(), files.key());
         String key = given == null || given.isBlank() ? cert : given;
         String keySetting = given == null || given.isBlank() ? files.cert() : files.key();
-        String location = context.named(files.section(), keySetting);
+        String location = context.nameAndLocation(files.section(), keySetting);
         try {
             PrivateKey secret =
                     PemFiles.privateKey(
                             Path.of(key), context.text(files.section(), files.password()));
-            if (!chain.isEmpty() && !PemFiles.belongTogether(secret, chain.getFirst())) {
+            if (!chain.isEmpty() && !PemFiles.matchesCertificate(secret, chain.getFirst())) {
                 found.add(
                         Topic.TLS.problem(
                                 location
@@ -55,7 +55,7 @@ final class TlsCheck implements Check {
                                 files.why(),
                                 "specify the private key of this certificate"));
             }
-            readers(location, Path.of(key), found);
+            checkKeyPermissions(location, Path.of(key), found);
         } catch (IOException e) {
             found.add(unreadable(location, Path.of(key), e, files.why()));
         }
@@ -82,13 +82,13 @@ final class TlsCheck implements Check {
             String setting,
             String path,
             List<Finding> found) {
-        String location = context.named(files.section(), setting);
+        String location = context.nameAndLocation(files.section(), setting);
         List<X509Certificate> result = new ArrayList<>();
         try {
             for (Certificate each : PemFiles.certificates(Path.of(path))) {
                 if (each instanceof X509Certificate certificate) {
                     result.add(certificate);
-                    validity(
+                    checkNotBefore(
                             location, path, certificate, context.time().wall(), files.why(), found);
                 }
             }
@@ -98,7 +98,7 @@ final class TlsCheck implements Check {
         return result;
     }
 
-    private static void validity(
+    private static void checkNotBefore(
             String location,
             String path,
             X509Certificate certificate,
@@ -119,7 +119,7 @@ final class TlsCheck implements Check {
         }
     }
 
-    private static void readers(String location, Path key, List<Finding> found) throws IOException {
+    private static void checkKeyPermissions(String location, Path key, List<Finding> found) throws IOException {
         if (Files.getPosixFilePermissions(key).contains(PosixFilePermission.OTHERS_READ)) {
             found.add(
                     Topic.TLS.warning(

@@ -14,13 +14,13 @@ public final class TransitionCheck implements Check {
     /// both with and without TLS.
     public static List<String> settings(LocalConfiguration local) {
         return Stream.concat(
-                        Stream.of("restapi.authentication", local.storeSection())
+                        Stream.of("restapi.authentication", local.dcsSection())
                                 .map(section -> section + ".alternate_password")
                                 .filter(name ->
                                         !Objects.toString(
                                                         local.document().at(name.split("\\.")), "")
                                                 .isBlank()),
-                        Stream.of("restapi", local.storeSection())
+                        Stream.of("restapi", local.dcsSection())
                                 .filter(section -> local.flag(false, section, "tls_optional"))
                                 .map(section -> section + ".tls_optional"))
                 .toList();
@@ -31,7 +31,7 @@ public final class TransitionCheck implements Check {
         return settings(context.local()).stream()
                 .map(name ->
                         Topic.SECRETS.warning(
-                                context.named(name.split("\\.")) + ": a change is not finished",
+                                context.nameAndLocation(name.split("\\.")) + ": a change is not finished",
                                 "this member still accepts what the change is meant to replace",
                                 "finish the change on all members as docs/security.md describes, which removes this setting"))
                 .toList();

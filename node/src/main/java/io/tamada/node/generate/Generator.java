@@ -1,6 +1,6 @@
 package io.tamada.node.generate;
 
-import static io.tamada.node.generate.Template.UNFILLED;
+import static io.tamada.node.generate.Template.PLACEHOLDER;
 import static io.tamada.node.generate.Template.map;
 
 import io.tamada.ha.dcs.DcsProviders;
@@ -33,7 +33,7 @@ public record Generator(
                 "postgresql",
                 map(
                         "data_dir",
-                        UNFILLED,
+                        PLACEHOLDER,
                         "bin_dir",
                         "",
                         "listen",
@@ -52,12 +52,12 @@ public record Generator(
                 List.of(
                         "host all all all scram-sha-256",
                         "host replication replicator all scram-sha-256");
-        return Template.withStore(
+        return Template.withDcsSection(
                 ConfigDocument.of(root).with(MemberFiles.RULES, rules).patched(given), providers);
     }
 
     private static Map<String, @Nullable Object> user(String name) {
-        return map("username", name, "password", UNFILLED);
+        return map("username", name, "password", PLACEHOLDER);
     }
 
     /// Returns a configuration that takes over a running server unchanged.
@@ -73,7 +73,7 @@ public record Generator(
         Dsn asked = Dsn.parse(dsn, environment);
         RunningServer server;
         try {
-            server = RunningServer.ask(asked);
+            server = RunningServer.readFrom(asked);
         } catch (SQLException e) {
             String typed =
                     asked.get("password") == null && wantsPassword(e) ? password.get() : null;
@@ -81,9 +81,9 @@ public record Generator(
                 throw new SQLException(asked + ": " + Errors.text(e), e);
             }
             asked = asked.with("password", typed);
-            server = RunningServer.ask(asked);
+            server = RunningServer.readFrom(asked);
         }
-        return Template.withStore(
+        return Template.withDcsSection(
                 new ServerConfiguration(server, asked, OwnAddress.find(), warnings)
                         .document()
                         .patched(given),

@@ -56,7 +56,7 @@ public record Host(String name, String address) {
     }
 
     /// Whether the address is a name that each host resolves for itself.
-    boolean isNamed() {
+    boolean isHostName() {
         return !HostNames.isAddress(address) && !address.equals("localhost");
     }
 
@@ -92,9 +92,9 @@ public record Host(String name, String address) {
     /// Returns the address from which this host connects to the other hosts. A name that resolves
     /// only to a loopback address is the name of the local host, so the local routing table gives
     /// the address.
-    InetAddress seenBy(List<Host> cluster) {
+    InetAddress sourceAddress(List<Host> cluster) {
         InetAddress own = resolved();
-        if (!isNamed() || !own.isLoopbackAddress()) {
+        if (!isHostName() || !own.isLoopbackAddress()) {
             return own;
         }
         return cluster.stream()
@@ -107,12 +107,12 @@ public record Host(String name, String address) {
 
     /// Whether this host is given by a name for which only a loopback address is known.
     public boolean hasUnknownNetwork(List<Host> cluster) {
-        return isNamed() && seenBy(cluster).isLoopbackAddress();
+        return isHostName() && sourceAddress(cluster).isLoopbackAddress();
     }
 
     /// Returns the /24 or /64 network of this host.
     String network(List<Host> cluster) {
-        String ip = seenBy(cluster).getHostAddress();
+        String ip = sourceAddress(cluster).getHostAddress();
         return ip.contains(":")
                 ? ip.replaceFirst("(:[^:]+){4}$", "::/64")
                 : ip.replaceFirst("\\d+$", "0/24");

@@ -52,7 +52,7 @@ public record MemberCertificates(TimeSource time) {
     private static final Map<Object, String> NAME_TYPES = Map.of(2, "DNS", 7, "IP");
 
     /// Returns a new CA, and a certificate and a key for each host.
-    public Map<String, String> founding(List<Host> hosts) throws InterruptedException {
+    public Map<String, String> forNewCluster(List<Host> hosts) throws InterruptedException {
         try (OpenSsl openssl = new OpenSsl(time.wall())) {
             // The name has a random part, because two CAs are trusted at once while one replaces
             // the other.
@@ -69,7 +69,7 @@ public record MemberCertificates(TimeSource time) {
     /// Returns a certificate and a key for each host, signed by the CA in a directory.
     ///
     /// @param trusted those CA files of the cluster that are available on this host
-    public Map<String, String> joining(Path directory, List<Path> trusted, List<Host> hosts)
+    public Map<String, String> forNewMembers(Path directory, List<Path> trusted, List<Host> hosts)
             throws InterruptedException {
         OpenSsl.Pair authority =
                 authorityIn(directory, "use --no-tls and get the certificate from your own CA");

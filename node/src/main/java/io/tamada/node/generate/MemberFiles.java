@@ -34,7 +34,7 @@ public final class MemberFiles {
     /// Returns the files of a new cluster by the members' names, with new passwords.
     ///
     /// @param dcs the name of the sample's DCS section
-    public static Map<String, ConfigDocument> founding(
+    public static Map<String, ConfigDocument> forNewCluster(
             ConfigDocument sample, String dcs, List<Host> hosts) {
         List<String> networks = hosts.stream().map(host -> host.network(hosts)).distinct().toList();
         List<String> rules =
@@ -49,7 +49,7 @@ public final class MemberFiles {
 
     /// Returns the files of members that join the cluster of this one. They have no `bootstrap`
     /// section, so they never create a database.
-    public static Map<String, ConfigDocument> joining(
+    public static Map<String, ConfigDocument> forNewMembers(
             ConfigDocument member, String dcs, List<Host> hosts) {
         for (Host host : hosts) {
             if (host.name().equals(member.at("name"))
@@ -106,7 +106,7 @@ public final class MemberFiles {
                                         .candidates(
                                                 database,
                                                 user,
-                                                host.seenBy(all).getHostAddress(),
+                                                host.sourceAddress(all).getHostAddress(),
                                                 false)
                                         .isEmpty())) {
                     missing.add(
@@ -129,7 +129,7 @@ public final class MemberFiles {
 
     /// Returns the settings in which a file listens on all addresses although its template does
     /// not.
-    public static List<String> widened(ConfigDocument template, ConfigDocument file) {
+    public static List<String> wildcardListenSettings(ConfigDocument template, ConfigDocument file) {
         return Stream.of("restapi", "postgresql")
                 .filter(section -> isWildcard(file.at(section, "listen")))
                 .filter(section -> !isWildcard(template.at(section, "listen")))
@@ -150,7 +150,7 @@ public final class MemberFiles {
         Set<InetAddress> addresses = new HashSet<>();
         Object voter = template.at(dcs, "self_addr");
         for (Host host : hosts) {
-            ConfigDocument file = moved(template, dcs, host);
+            ConfigDocument file = forHost(template, dcs, host);
             if (voter != null) {
                 file =
                         with(
@@ -179,7 +179,7 @@ public final class MemberFiles {
     }
 
     /// Replaces the name and the addresses of the template's host.
-    private static ConfigDocument moved(ConfigDocument template, String dcs, Host host) {
+    private static ConfigDocument forHost(ConfigDocument template, String dcs, Host host) {
         ConfigDocument file = template.patched(ConfigDocument.of(Map.of("name", host.name())));
         for (String section : List.of("restapi", "postgresql", dcs)) {
             for (String key : List.of("connect_address", "proxy_address", "self_addr")) {
@@ -188,15 +188,15 @@ public final class MemberFiles {
                 }
             }
             if (template.at(section, "listen") instanceof String address) {
-                file = with(file, section, "listen", listening(address, host, "*"));
+                file = with(file, section, "listen", listenAddresses(address, host, "*"));
             }
         }
         // Without `bind_addr`, the embedded DCS listens on `self_addr`.
         Object bound = template.at(dcs, "bind_addr");
         if (bound != null) {
-            file = with(file, dcs, "bind_addr", listening(bound.toString(), host, "[::]"));
-        } else if (host.isNamed() && file.at(dcs, "self_addr") instanceof String own) {
-            file = with(file, dcs, "bind_addr", listening(own, host, "[::]"));
+            file = with(file, dcs, "bind_addr", listenAddresses(bound.toString(), host, "[::]"));
+        } else if (host.isHostName() && file.at(dcs, "self_addr") instanceof String own) {
+            file = with(file, dcs, "bind_addr", listenAddresses(own, host, "[::]"));
         }
         return file;
     }
@@ -207,12 +207,12 @@ public final class MemberFiles {
     /// another.
     ///
     /// @param withIpv6 the wildcard of this setting that includes IPv6
-    private static String listening(String addresses, Host host, String withIpv6) {
+    private static String listenAddresses(String addresses, Host host, String withIpv6) {
         String hosts = hostOf(addresses);
         String port = addresses.substring(hosts.length());
         String wildcard = host.resolved() instanceof Inet6Address ? withIpv6 : "0.0.0.0";
         List<String> given = Stream.of(hosts.split(",", -1)).map(String::strip).toList();
-        if (host.isNamed() && !given.stream().allMatch(each -> each.matches(ON_ANY_HOST))) {
+        if (host.isHostName() && !given.stream().allMatch(each -> each.matches(ON_ANY_HOST))) {
             return wildcard + port;
         }
         return given.stream()

@@ -21,10 +21,10 @@ record OwnAddress(String host, String ip) {
                     Arrays.stream(InetAddress.getAllByName(host))
                             .min(Comparator.comparing(each -> !(each instanceof Inet4Address)))
                             .map(InetAddress::getHostAddress)
-                            .orElse(Template.UNFILLED);
+                            .orElse(Template.PLACEHOLDER);
             return new OwnAddress(host, ip.contains(":") ? "[" + ip + "]" : ip);
         } catch (UnknownHostException e) {
-            return new OwnAddress(Template.UNFILLED, Template.UNFILLED);
+            return new OwnAddress(Template.PLACEHOLDER, Template.PLACEHOLDER);
         }
     }
 

@@ -52,7 +52,7 @@ record RunningServer(
     /// Queries a server.
     ///
     /// @throws SQLException if the connection or a query fails
-    static RunningServer ask(Dsn dsn) throws SQLException {
+    static RunningServer readFrom(Dsn dsn) throws SQLException {
         try (Connection connection = DriverLogin.connect(dsn.driverUrl(), dsn.driverProperties());
                 Statement statement = connection.createStatement()) {
             if (!"on".equals(one(statement, "SHOW is_superuser"))) {

@@ -1,6 +1,6 @@
 package io.tamada.node.generate;
 
-import static io.tamada.node.generate.Template.UNFILLED;
+import static io.tamada.node.generate.Template.PLACEHOLDER;
 import static io.tamada.node.generate.Template.map;
 
 import io.tamada.ha.limits.Input;
@@ -125,9 +125,9 @@ record ServerConfiguration(
                 "replication",
                 map(
                         "username",
-                        users.size() == 1 ? users.getFirst() : UNFILLED,
+                        users.size() == 1 ? users.getFirst() : PLACEHOLDER,
                         "password",
-                        UNFILLED));
+                        PLACEHOLDER));
     }
 
     /// Returns all entries of a file, or none if any cannot be copied. A partial list would lose
@@ -160,7 +160,7 @@ record ServerConfiguration(
     }
 
     private List<String> marked(List<String> hba, List<String> file) {
-        List<String> marked = InitialRules.copied(hba, file);
+        List<String> marked = InitialRules.markCopiedFromInitdb(hba, file);
         if (!marked.equals(hba)) {
             warnings.accept(
                     "postgresql.pg_hba: the rules marked '# from initdb' let every user of this host log in as any role; replace them");

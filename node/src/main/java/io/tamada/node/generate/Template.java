@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Template {
 
     /// The placeholder for a value that the user must fill in. It fails validation.
-    static final String UNFILLED = "#FIXME";
+    static final String PLACEHOLDER = "#FIXME";
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -35,7 +35,7 @@ final class Template {
         String rest = own.ip() + ":8008";
         return map(
                 "scope",
-                scope == null || scope.isBlank() ? UNFILLED : scope,
+                scope == null || scope.isBlank() ? PLACEHOLDER : scope,
                 "name",
                 own.host(),
                 "restapi",
@@ -101,7 +101,7 @@ final class Template {
     }
 
     /// Adds a placeholder DCS section, unless the environment configures a DCS.
-    static ConfigDocument withStore(ConfigDocument document, DcsProviders providers) {
+    static ConfigDocument withDcsSection(ConfigDocument document, DcsProviders providers) {
         List<String> sections = providers.sections();
         if (sections.stream().anyMatch(each -> document.at(each) != null)) {
             return document;
@@ -123,11 +123,11 @@ final class Template {
     private static Map<String, @Nullable Object> empty(DcsProvider provider) {
         StoreUrl url = provider.url().orElseThrow();
         Map<String, @Nullable Object> section =
-                map(url.key(), url.list() ? List.of(UNFILLED) : UNFILLED);
+                map(url.key(), url.list() ? List.of(PLACEHOLDER) : PLACEHOLDER);
         provider.settings().stream()
                 .map(StoreSetting::name)
                 .filter(List.of("username", "password")::contains)
-                .forEach(credential -> section.put(credential, UNFILLED));
+                .forEach(credential -> section.put(credential, PLACEHOLDER));
         return map(provider.section(), section);
     }
 }

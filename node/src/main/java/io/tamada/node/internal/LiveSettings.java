@@ -72,7 +72,7 @@ public final class LiveSettings {
     public ConfigDocument section(ClusterSettings cluster) {
         LocalConfiguration own = local;
         return PostgresSettings.merge(
-                own.usable(cluster.document(), new ArrayList<>()).section("postgresql"),
+                own.interpretDynamic(cluster.document(), new ArrayList<>()).section("postgresql"),
                 own.document().section("postgresql"));
     }
 
@@ -103,14 +103,14 @@ public final class LiveSettings {
     /// Returns the PostgreSQL settings for a local configuration that has not been applied yet.
     public PostgresSettings postgres(LocalConfiguration own, ClusterSettings cluster) {
         List<String> unusable = new ArrayList<>();
-        ConfigDocument dynamic = own.usable(cluster.document(), unusable);
+        ConfigDocument dynamic = own.interpretDynamic(cluster.document(), unusable);
         report(unusable);
         return merged(own, dynamic);
     }
 
     /// Returns the PostgreSQL settings for a dynamic configuration that is only being checked.
     public PostgresSettings candidate(ClusterSettings cluster) {
-        return merged(local, local.usable(cluster.document(), new ArrayList<>()));
+        return merged(local, local.interpretDynamic(cluster.document(), new ArrayList<>()));
     }
 
     private static PostgresSettings merged(LocalConfiguration own, ConfigDocument dynamic) {
@@ -177,7 +177,7 @@ public final class LiveSettings {
     }
 
     /// Makes this manager the source of the member's `conn_url`.
-    public void addressBy(PostgresManager manager) {
+    public void useAddressOf(PostgresManager manager) {
         address = manager::connUrl;
     }
 

@@ -3,7 +3,7 @@ package io.tamada.node.internal;
 import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.DynamicReview;
 import io.tamada.configuration.LocalConfiguration;
-import io.tamada.configuration.Place;
+import io.tamada.configuration.SourceLocation;
 import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.ha.dcs.DcsProviders;
@@ -54,7 +54,7 @@ public final class NodeChecks {
                         configuration,
                         environment,
                         ports,
-                        found -> untilCreated(configuration, found));
+                        found -> downgradeIfNotCreated(configuration, found));
         if (findings.stream().noneMatch(found -> found.severity() == Diagnostic.Severity.REFUSED)) {
             findings.addAll(Doctor.notices(configuration));
             findings.addAll(ignoredStoredKeys(configuration));
@@ -86,11 +86,11 @@ public final class NodeChecks {
         return texts.stream()
                 .map(text ->
                         new Diagnostic(
-                                Diagnostic.Severity.NOTICE, Place.of(copy.toString()), "", text))
+                                Diagnostic.Severity.NOTICE, SourceLocation.of(copy.toString()), "", text))
                 .toList();
     }
 
-    private static Diagnostic untilCreated(LocalConfiguration configuration, Diagnostic found) {
+    private static Diagnostic downgradeIfNotCreated(LocalConfiguration configuration, Diagnostic found) {
         String[] path = found.path().split("\\.", -1);
         boolean missing =
                 CREATED_LATER.contains(path[path.length - 1])
@@ -106,21 +106,21 @@ public final class NodeChecks {
 
     /// Returns the findings of the validation and the preflight checks.
     ///
-    /// @param weighed adjusts the severity of each finding
+    /// @param adjustSeverity adjusts the severity of each finding
     private static List<Diagnostic> findings(
             LocalConfiguration configuration,
             Map<String, String> environment,
             boolean ports,
-            UnaryOperator<Diagnostic> weighed) {
+            UnaryOperator<Diagnostic> adjustSeverity) {
         List<Diagnostic> findings = new ArrayList<>(configuration.findings());
-        findings.replaceAll(weighed);
+        findings.replaceAll(adjustSeverity);
         if (findings.stream().noneMatch(found -> found.severity() == Diagnostic.Severity.REFUSED)) {
             UpgradedPrograms.notice(configuration).ifPresent(findings::add);
             Preflight preflight =
                     new Preflight(UpgradedPrograms.applied(configuration), environment);
-            preflight.files().stream().map(weighed).forEach(findings::add);
+            preflight.checkFiles().stream().map(adjustSeverity).forEach(findings::add);
             if (ports) {
-                findings.addAll(preflight.ports());
+                findings.addAll(preflight.checkPorts());
             }
         }
         return findings;
@@ -184,7 +184,7 @@ public final class NodeChecks {
         Path data =
                 Path.of(String.valueOf(configuration.document().at("postgresql", "data_dir")))
                         .toAbsolutePath();
-        List<Diagnostic> ports = new Preflight(configuration, environment).ports();
+        List<Diagnostic> ports = new Preflight(configuration, environment).checkPorts();
         // A running agent uses the ports itself.
         if (!ports.isEmpty() && !OwnAgent.isRunning(configuration, data.normalize(), time)) {
             findings.addAll(ports);

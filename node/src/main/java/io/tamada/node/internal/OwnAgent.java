@@ -26,7 +26,7 @@ final class OwnAgent {
     /// address, certificate or password makes it unusable.
     static boolean isRunning(LocalConfiguration local, Path dataDir, TimeSource time)
             throws InterruptedException {
-        return OsProcess.anyWrites(RuntimeFiles.lease(dataDir)) || responds(local, time);
+        return OsProcess.isOpenForWriting(RuntimeFiles.lease(dataDir)) || responds(local, time);
     }
 
     /// Whether the configured REST API responds and identifies itself as this member.

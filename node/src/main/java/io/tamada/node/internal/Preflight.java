@@ -45,17 +45,17 @@ public final class Preflight {
     }
 
     /// Runs all checks except those of the ports and the operating system user.
-    List<Diagnostic> files() {
-        parts();
+    List<Diagnostic> checkFiles() {
+        checkSections();
         int first = findings.size();
         findings.addAll(Doctor.beforeStart(configuration, dataDir(), programs));
-        socketDirectories();
+        checkSocketDirectories();
         if (findings.size() > first && ServerRecord.isRunning(dataDir())) {
             // These findings prevent only the next start of PostgreSQL. The running server still
             // needs an agent, so they are not fatal.
             findings.subList(first, findings.size()).replaceAll(Preflight::notFatal);
         }
-        logDirectory();
+        checkLogDirectory();
         return List.copyOf(findings);
     }
 
@@ -66,17 +66,17 @@ public final class Preflight {
 
     /// Checks that the listen ports are free. A postmaster of this data directory may already use
     /// its port.
-    List<Diagnostic> ports() {
+    List<Diagnostic> checkPorts() {
         List<Diagnostic> before = List.copyOf(findings);
-        port("restapi", "listen");
+        checkPort("restapi", "listen");
         if (!ServerRecord.isRunning(dataDir())
                 && OsProcess.workingIn(dataDir(), ServerIdentity.PROGRAMS).isEmpty()
                 && RunningPostmaster.of(dataDir()).isEmpty()) {
-            port("postgresql", "listen");
+            checkPort("postgresql", "listen");
         }
         configuration
-                .storeListenSetting()
-                .ifPresent(key -> port(configuration.storeSection(), key));
+                .dcsListenSetting()
+                .ifPresent(key -> checkPort(configuration.dcsSection(), key));
         return findings.subList(before.size(), findings.size());
     }
 
@@ -89,21 +89,21 @@ public final class Preflight {
     }
 
     /// Lets each component validate its section, which finds errors that involve several values.
-    private void parts() {
+    private void checkSections() {
         // Invalid dynamic settings have already been reported, and are ignored.
         ClusterSettings first =
                 ClusterSettings.of(
-                        configuration.usable(configuration.firstDynamic(), new ArrayList<>()));
-        part("postgresql", () -> new LiveSettings(configuration).postgres(first));
-        part("pgbouncer", () -> PoolerSettings.of(configuration.document().section("pgbouncer")));
-        part("restapi", () -> RestSettings.of(configuration.document().section("restapi")));
+                        configuration.interpretDynamic(configuration.initialDynamicConfig(), new ArrayList<>()));
+        checkSection("postgresql", () -> new LiveSettings(configuration).postgres(first));
+        checkSection("pgbouncer", () -> PoolerSettings.of(configuration.document().section("pgbouncer")));
+        checkSection("restapi", () -> RestSettings.of(configuration.document().section("restapi")));
     }
 
-    private void part(String section, Runnable made) {
+    private void checkSection(String section, Runnable parser) {
         try {
-            made.run();
+            parser.run();
         } catch (IllegalArgumentException e) {
-            findings.add(configuration.objection(section, Errors.text(e)));
+            findings.add(configuration.toDiagnostic(section, Errors.text(e)));
         }
     }
 
@@ -115,7 +115,7 @@ public final class Preflight {
     /// Checks that the socket directories are writable. A new server exits immediately if it cannot
     /// create its socket. An existing server may set another directory in its own configuration
     /// files.
-    private void socketDirectories() {
+    private void checkSocketDirectories() {
         String[] setting = {"postgresql", "parameters", "unix_socket_directories"};
         Object given = configuration.document().at(setting);
         // The dynamic configuration of an existing cluster may have changed since bootstrap.dcs.
@@ -123,11 +123,11 @@ public final class Preflight {
         if (given == null) {
             given =
                     configuration
-                            .firstDynamic()
+                            .initialDynamicConfig()
                             .at("postgresql", "parameters", "unix_socket_directories");
         }
-        boolean isMade = configuration.mayInitialize() && text("bootstrap", "method") == null;
-        if (given == null && isMade && !Files.exists(dataDir())) {
+        boolean runsInitdb = configuration.mayInitialize() && text("bootstrap", "method") == null;
+        if (given == null && runsInitdb && !Files.exists(dataDir())) {
             given = defaultSocketDirectories();
         }
         for (String each : given == null ? new String[0] : given.toString().split(",")) {
@@ -168,7 +168,7 @@ public final class Preflight {
         }
     }
 
-    private void logDirectory() {
+    private void checkLogDirectory() {
         String directory = text("log", "dir");
         if (directory != null && !directory.isBlank()) {
             Path path = Path.of(directory);
@@ -185,7 +185,7 @@ public final class Preflight {
         }
     }
 
-    private void port(String... path) {
+    private void checkPort(String... path) {
         String address = text(path);
         HostPort parsed = address == null ? null : HostPort.parse(address, 5432).orElse(null);
         if (parsed == null) {
@@ -222,7 +222,7 @@ public final class Preflight {
         findings.add(
                 new Diagnostic(
                         fatal ? Diagnostic.Severity.REFUSED : Diagnostic.Severity.INVALID,
-                        configuration.placeOf(path),
+                        configuration.locationOf(path),
                         String.join(".", path),
                         text));
     }

@@ -3,7 +3,7 @@ package io.tamada.node.internal;
 import io.tamada.configuration.Diagnostic;
 import io.tamada.configuration.LocalConfiguration;
 import io.tamada.ha.model.ConfigDocument;
-import io.tamada.pg.upgrade.ChosenPrograms;
+import io.tamada.pg.upgrade.BinDirOverride;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -19,15 +19,15 @@ public final class UpgradedPrograms {
     private UpgradedPrograms() {}
 
     /// Returns the directory to use instead of the configured one; null if that one applies.
-    public static @Nullable String instead(LocalConfiguration given) {
+    public static @Nullable String replacementBinDir(LocalConfiguration given) {
         return given.document().at("postgresql", "data_dir") instanceof String data
-                ? ChosenPrograms.instead(
+                ? BinDirOverride.overrideFor(
                         Path.of(data), Objects.toString(given.document().at(BIN_DIR), null))
                 : null;
     }
 
     static LocalConfiguration applied(LocalConfiguration given) {
-        String binDir = instead(given);
+        String binDir = replacementBinDir(given);
         return binDir == null
                 ? given
                 : given.patched(ConfigDocument.of(Map.of("postgresql", Map.of("bin_dir", binDir))));
@@ -35,11 +35,11 @@ public final class UpgradedPrograms {
 
     /// Returns a notice that asks the user to update `bin_dir`, if it has been replaced.
     static Optional<Diagnostic> notice(LocalConfiguration given) {
-        return Optional.ofNullable(instead(given))
+        return Optional.ofNullable(replacementBinDir(given))
                 .map(binDir ->
                         new Diagnostic(
                                 Diagnostic.Severity.NOTICE,
-                                given.placeOf(BIN_DIR),
+                                given.locationOf(BIN_DIR),
                                 String.join(".", BIN_DIR),
                                 "since a major upgrade the agent uses the programs in "
                                         + binDir

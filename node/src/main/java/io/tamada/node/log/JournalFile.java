@@ -54,7 +54,7 @@ public final class JournalFile implements JournalSink, AutoCloseable {
     private final ObservationCodec codec = ObservationCodec.writing();
     private final Path path;
     private final JournalSettings settings;
-    private final Level trouble;
+    private final Level failureLevel;
     private final Thread writer;
 
     /// Counted down when the earlier lines have been read from disk. They are parsed afterwards,
@@ -70,7 +70,7 @@ public final class JournalFile implements JournalSink, AutoCloseable {
     private JournalFile(JournalSettings settings, Redactor redactor) {
         this.path = settings.file();
         this.settings = settings;
-        this.trouble = settings.chosen() ? Level.WARNING : Level.DEBUG;
+        this.failureLevel = settings.isDirectoryConfigured() ? Level.WARNING : Level.DEBUG;
         this.redactor = redactor;
         this.writer = PlatformThreads.factory("journal-writer").newThread(this::writeAll);
     }
@@ -114,7 +114,7 @@ public final class JournalFile implements JournalSink, AutoCloseable {
                 List<JournalEntry> all = earlier.take();
                 return all.subList(Math.max(0, all.size() - most), all.size());
             }
-            LOG.log(trouble, "Timed out reading the journal {0}", path);
+            LOG.log(failureLevel, "Timed out reading the journal {0}", path);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -130,7 +130,7 @@ public final class JournalFile implements JournalSink, AutoCloseable {
             read.countDown();
             entries = JournalLines.entries(lines);
         } catch (RuntimeException e) {
-            LOG.log(trouble, "Failed to read the journal " + path, e);
+            LOG.log(failureLevel, "Failed to read the journal " + path, e);
         } finally {
             earlier.add(entries);
             read.countDown();
@@ -163,7 +163,7 @@ public final class JournalFile implements JournalSink, AutoCloseable {
             closeForReopen();
             if (!failing) {
                 failing = true;
-                LOG.log(trouble, "Failed to write the journal to {0}: {1}", path, e.toString());
+                LOG.log(failureLevel, "Failed to write the journal to {0}: {1}", path, e.toString());
             }
         } catch (RuntimeException e) {
             // One bad entry must not stop the journal.
@@ -198,7 +198,7 @@ public final class JournalFile implements JournalSink, AutoCloseable {
         failing = false;
         long lost = dropped.getAndSet(0);
         if (lost > 0) {
-            LOG.log(trouble, "{0} journal entries were not written to {1}", lost, path);
+            LOG.log(failureLevel, "{0} journal entries were not written to {1}", lost, path);
         }
     }
 

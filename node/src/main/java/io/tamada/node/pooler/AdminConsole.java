@@ -54,20 +54,20 @@ final class AdminConsole {
 
     /// Reads the current state of this PgBouncer.
     /// @param mayBePaused whether a `PAUSE` may have been sent and not undone
-    Observed observe(boolean mayBePaused) throws IOException, InterruptedException {
-        List<Observed.Database> databases = new ArrayList<>();
+    ObservedPoolerState observe(boolean mayBePaused) throws IOException, InterruptedException {
+        List<ObservedPoolerState.Database> databases = new ArrayList<>();
         for (Map<String, String> row : run("SHOW DATABASES").rows()) {
             databases.add(
-                    new Observed.Database(
+                    new ObservedPoolerState.Database(
                             row.getOrDefault("name", ""),
                             address(row, "host"),
                             row.getOrDefault("database", ""),
                             "1".equals(row.get("paused"))));
         }
-        List<Observed.Server> servers = new ArrayList<>();
+        List<ObservedPoolerState.Server> servers = new ArrayList<>();
         for (Map<String, String> row : run("SHOW SERVERS").rows()) {
             servers.add(
-                    new Observed.Server(
+                    new ObservedPoolerState.Server(
                             row.getOrDefault("database", ""),
                             address(row, "addr"),
                             "active".equals(row.get("state")),
@@ -78,27 +78,27 @@ final class AdminConsole {
                 showsState
                         ? !"yes".equals(values("SHOW STATE").get("active"))
                         : isPausedWithoutState(mayBePaused, servers);
-        return new Observed(paused, databases, servers);
+        return new ObservedPoolerState(paused, databases, servers);
     }
 
     /// Detects a pause in PgBouncer 1.18 and earlier, which lack `SHOW STATE` and reveal a pause
     /// only in the error message for another `PAUSE`. That command leaves an error in PgBouncer's
     /// log, so it is sent only if a pause is likely. A paused PgBouncer has no idle server
     /// connections.
-    private boolean isPausedWithoutState(boolean mayBePaused, List<Observed.Server> servers)
+    private boolean isPausedWithoutState(boolean mayBePaused, List<ObservedPoolerState.Server> servers)
             throws IOException, InterruptedException {
         boolean suspected =
                 mayBePaused
-                        ? servers.stream().allMatch(Observed.Server::active)
+                        ? servers.stream().allMatch(ObservedPoolerState.Server::active)
                         : servers.isEmpty()
                                 && run("SHOW POOLS").rows().stream()
                                         .anyMatch(pool -> !"0".equals(pool.get("cl_waiting")));
         return suspected && run("PAUSE pgbouncer").text().contains("already suspended/paused");
     }
 
-    private static Target.Address address(Map<String, String> row, String hostColumn) {
+    private static PoolerTarget.Address address(Map<String, String> row, String hostColumn) {
         String port = row.getOrDefault("port", "");
-        return new Target.Address(
+        return new PoolerTarget.Address(
                 row.getOrDefault(hostColumn, ""),
                 port.matches("\\d{1,5}") ? Integer.parseInt(port) : 0);
     }
@@ -118,7 +118,7 @@ final class AdminConsole {
         if (isSocket()) {
             return false;
         }
-        int listeners = Listeners.count(address.hosts().getFirst(), address.port());
+        int listeners = ListeningSockets.count(address.hosts().getFirst(), address.port());
         return listeners == 0
                 ? !config.getOrDefault("so_reuseport", "0").equals("0")
                 : listeners > 1;
@@ -167,7 +167,7 @@ final class AdminConsole {
     /// Sends commands. Success does not prove an effect: before 1.25, a failed `RELOAD` succeeds.
     ///
     /// @return the error; null if there is none
-    @Nullable String order(String commands) throws IOException, InterruptedException {
+    @Nullable String execute(String commands) throws IOException, InterruptedException {
         String output = run(commands).text();
         return output.isEmpty() ? null : output;
     }

@@ -28,10 +28,10 @@ record Incarnation(SystemId system, int timeline) {
             return before;
         }
         Timeline timeline = leader.timeline();
-        if (Wanted.serves(leader) && !leader.isPrimary()) {
+        if (WantedPoolerState.acceptsClients(leader) && !leader.isPrimary()) {
             return new Incarnation(system, IN_RECOVERY);
         }
-        if (Wanted.serves(leader) && timeline != null) {
+        if (WantedPoolerState.acceptsClients(leader) && timeline != null) {
             return new Incarnation(system, timeline.value());
         }
         // An upgraded server will start on the first timeline, and its clients are still paused.

@@ -31,14 +31,14 @@ record IncludeFile(Path path, Map<String, String> databases) {
     /// The name of the marker entry.
     static final String MARKER = "tamada_target";
 
-    String content(Target target) {
+    String content(PoolerTarget target) {
         return "; Written by Tamada whenever the primary changes.\n"
                 + entries(target.address())
-                + entry(MARKER, target.address(), "dbname=" + label(target));
+                + entry(MARKER, target.address(), "dbname=" + markerDbname(target));
     }
 
     /// The `dbname` of the marker entry.
-    String label(Target target) {
+    String markerDbname(PoolerTarget target) {
         CRC32 sum = new CRC32();
         sum.update(entries(target.address()).getBytes(StandardCharsets.UTF_8));
         Incarnation incarnation = target.incarnation();
@@ -47,34 +47,34 @@ record IncludeFile(Path path, Map<String, String> databases) {
                 + (incarnation == null ? "" : incarnation.suffix());
     }
 
-    boolean isLabel(String dbname, Target target) {
-        return agrees(dbname, label(target), target);
+    boolean isMarkerDbname(String dbname, PoolerTarget target) {
+        return matches(dbname, markerDbname(target), target);
     }
 
     /// Compares two texts that end with the marker's `dbname`. If the target's incarnation is
     /// unknown, any recorded incarnation matches, so that it is not erased.
-    private static boolean agrees(String actual, String wanted, Target target) {
+    private static boolean matches(String actual, String wanted, PoolerTarget target) {
         return actual.equals(wanted)
                 || (target.incarnation() == null && actual.startsWith(wanted + "_"));
     }
 
-    private String entries(Target.Address address) {
+    private String entries(PoolerTarget.Address address) {
         return new TreeMap<>(databases)
                 .entrySet().stream()
                         .map(database -> entry(database.getKey(), address, database.getValue()))
                         .collect(Collectors.joining());
     }
 
-    private static String entry(String name, Target.Address address, String options) {
+    private static String entry(String name, PoolerTarget.Address address, String options) {
         return (name + " = host=" + address.host() + " port=" + address.port() + " " + options)
                         .strip()
                 + "\n";
     }
 
-    boolean names(Target target) throws IOException {
+    boolean pointsTo(PoolerTarget target) throws IOException {
         return Files.exists(path)
                 && Files.size(path) <= Input.BYTES_MAX
-                && agrees(
+                && matches(
                         new String(InputReader.bytes(path), StandardCharsets.UTF_8).strip(),
                         content(target).strip(),
                         target);
@@ -83,7 +83,7 @@ record IncludeFile(Path path, Map<String, String> databases) {
     /// Writes in place if possible. That keeps the owner, group, ACL and links through which
     /// PgBouncer's own account reads the file, and which the agent may be unable to set on a new
     /// one.
-    void write(Target target) throws IOException {
+    void write(PoolerTarget target) throws IOException {
         if (Files.exists(path) && !Files.isWritable(path)) {
             replace(content(target));
         } else {

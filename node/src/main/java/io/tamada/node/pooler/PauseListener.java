@@ -22,7 +22,7 @@ final class PauseListener implements ServerListener {
     /// this.
     private static final Duration UPGRADE_MAX = Duration.ofMinutes(30);
 
-    private final Poolers own;
+    private final Poolers poolers;
     private final PoolerPause pause;
     private final PoolerSettings settings;
 
@@ -39,8 +39,8 @@ final class PauseListener implements ServerListener {
 
     private volatile boolean leads;
 
-    PauseListener(Poolers own, PoolerPause pause, PoolerSettings settings) {
-        this.own = own;
+    PauseListener(Poolers poolers, PoolerPause pause, PoolerSettings settings) {
+        this.poolers = poolers;
         this.pause = pause;
         this.settings = settings;
     }
@@ -55,7 +55,7 @@ final class PauseListener implements ServerListener {
     @Override
     public void observed(LocalPostgres seen) {
         Deadline ended = outlastingBeforeProbe;
-        HaStatus status = own.node().status();
+        HaStatus status = poolers.node().status();
         boolean canServe =
                 seen instanceof LocalPostgres.Primary
                         || (seen instanceof LocalPostgres.Standby
@@ -90,7 +90,7 @@ final class PauseListener implements ServerListener {
 
     @Override
     public TaskListener taskBegins(PostgresTask task) {
-        HaStatus status = own.node().status();
+        HaStatus status = poolers.node().status();
         PlannedStop stop =
                 PlannedStop.of(task, status.member().name(), view(status), status.settings());
         if (!serves || stop == PlannedStop.NONE) {
@@ -107,7 +107,7 @@ final class PauseListener implements ServerListener {
     @Override
     public void engineStops() {
         if (!serves && pause.current() != null) {
-            own.awaitSuccessor();
+            poolers.awaitSuccessor();
         }
     }
 

@@ -19,7 +19,7 @@ record PauseProtocol(MemberRelay relay) {
     /// The response of a member that no longer wants a pause.
     private static final int NOT_WANTED = 410;
 
-    enum Answer {
+    enum PauseConfirmation {
         WANTED,
         NOT_WANTED,
         NONE
@@ -47,11 +47,11 @@ record PauseProtocol(MemberRelay relay) {
     }
 
     /// Asks the member that requested a pause whether it still wants it.
-    Answer confirm(@Nullable MemberStatus leader, Deadline by) throws InterruptedException {
+    PauseConfirmation confirm(@Nullable MemberStatus leader, Deadline by) throws InterruptedException {
         Integer status = leader == null ? null : post(leader, Map.of("action", "confirm"), by);
         return status == null
-                ? Answer.NONE
-                : status == NOT_WANTED ? Answer.NOT_WANTED : Answer.WANTED;
+                ? PauseConfirmation.NONE
+                : status == NOT_WANTED ? PauseConfirmation.NOT_WANTED : PauseConfirmation.WANTED;
     }
 
     private @Nullable Integer post(MemberStatus member, Map<String, Object> body, Deadline by)

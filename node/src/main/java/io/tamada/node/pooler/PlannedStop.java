@@ -35,7 +35,7 @@ enum PlannedStop {
                     me.equals(view.leaderName())
                                     && view.members().values().stream()
                                             .anyMatch(
-                                                    other -> maySucceed(other, me, view, settings))
+                                                    other -> mayBecomeLeader(other, me, view, settings))
                             ? REQUIRED
                             : NONE;
             case UPGRADE -> OPTIONAL;
@@ -45,7 +45,7 @@ enum PlannedStop {
 
     /// Whether another member may become the next leader. In doubt it returns true, which only
     /// makes clients wait for a limited time. The leader race makes the real decision.
-    private static boolean maySucceed(
+    private static boolean mayBecomeLeader(
             MemberStatus other, MemberName me, ClusterView view, ClusterSettings settings) {
         return !other.name().equals(me)
                 && other.isRunning()

@@ -21,7 +21,7 @@ final class PoolerPause {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
-    private final Poolers own;
+    private final Poolers poolers;
     private final PoolerSettings settings;
     private final PauseProtocol protocol;
     private final TimeSource time;
@@ -31,8 +31,8 @@ final class PoolerPause {
 
     private volatile @Nullable Deadline wantedUntil;
 
-    PoolerPause(Poolers own, PoolerSettings settings, PauseProtocol protocol, TimeSource time) {
-        this.own = own;
+    PoolerPause(Poolers poolers, PoolerSettings settings, PauseProtocol protocol, TimeSource time) {
+        this.poolers = poolers;
         this.settings = settings;
         this.protocol = protocol;
         this.time = time;
@@ -53,10 +53,10 @@ final class PoolerPause {
         requests.lockInterruptibly();
         try {
             wantedUntil = Deadline.after(time, settings.longestPause(expected));
-            MemberName me = own.node().status().member().name();
+            MemberName me = poolers.node().status().member().name();
             Deadline by = Deadline.after(time, settings.pauseTimeout().plus(REQUEST_TIMEOUT));
-            return everywhere(
-                    () -> own.pause(me.value(), expected),
+            return callAllMembers(
+                    () -> poolers.pause(me.value(), expected),
                     member -> () -> protocol.pause(member, me, expected, by));
         } finally {
             requests.unlock();
@@ -70,10 +70,10 @@ final class PoolerPause {
         try {
             if (pause != null && pause.equals(wantedUntil)) {
                 wantedUntil = null;
-                own.resume();
+                poolers.resume();
                 Deadline by = Deadline.after(time, REQUEST_TIMEOUT);
                 boolean _ =
-                        everywhere(
+                        callAllMembers(
                                 () -> true,
                                 member ->
                                         () -> {
@@ -86,10 +86,10 @@ final class PoolerPause {
         }
     }
 
-    private boolean everywhere(
+    private boolean callAllMembers(
             Callable<Boolean> here, Function<MemberStatus, Callable<Boolean>> there)
             throws InterruptedException {
-        HaStatus status = own.node().status();
+        HaStatus status = poolers.node().status();
         List<Callable<Boolean>> calls = new ArrayList<>();
         for (MemberStatus member :
                 Objects.requireNonNullElse(status.view(), ClusterView.EMPTY).members().values()) {

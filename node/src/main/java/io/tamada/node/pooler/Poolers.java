@@ -53,8 +53,8 @@ public final class Poolers implements AutoCloseable {
     private final TimeSource time;
     private final PoolerAlarms alarms;
     private final @Nullable IncludeFile file;
-    private final List<Instance> instances;
-    private final AtomicReference<Wanted> wanted = new AtomicReference<>(Wanted.UNKNOWN);
+    private final List<PoolerInstance> instances;
+    private final AtomicReference<WantedPoolerState> wanted = new AtomicReference<>(WantedPoolerState.UNKNOWN);
     private final Semaphore wakeUps = new Semaphore(0);
 
     /// Has a permit after the wanted state has changed.
@@ -82,7 +82,7 @@ public final class Poolers implements AutoCloseable {
         instances =
                 settings.instances().stream()
                         .map(address -> new AdminConsole(psql, address, settings, time))
-                        .map(console -> new Instance(console, file, wanted::get, alarms))
+                        .map(console -> new PoolerInstance(console, file, wanted::get, alarms))
                         .toList();
         clusterPause = new PoolerPause(this, settings, protocol, time);
     }
@@ -121,7 +121,7 @@ public final class Poolers implements AutoCloseable {
     void awaitSuccessor() {
         Deadline election = Deadline.after(time, ELECTION_MAX);
         try {
-            for (Wanted.Hold hold = wanted.get().hold(); hold != null; hold = wanted.get().hold()) {
+            for (WantedPoolerState.RequestedPause hold = wanted.get().hold(); hold != null; hold = wanted.get().hold()) {
                 if (hold.until().hasPassed() || (election.hasPassed() && !hasSuccessor(hold))) {
                     LOG.log(
                             System.Logger.Level.WARNING,
@@ -147,35 +147,35 @@ public final class Poolers implements AutoCloseable {
         if (instances.isEmpty()) {
             return true;
         }
-        Wanted.Hold hold =
-                new Wanted.Hold(
+        WantedPoolerState.RequestedPause hold =
+                new WantedPoolerState.RequestedPause(
                         new MemberName(leader),
                         Deadline.after(time, settings.longestPause(expected)));
         confirmedNanos = time.nanos();
         wanted.updateAndGet(before -> before.with(hold));
         awaitPass(settings.pauseTimeout());
         wakeUps.release();
-        return instances.stream().noneMatch(Instance::isDraining);
+        return instances.stream().noneMatch(PoolerInstance::isDraining);
     }
 
     /// Ends the pause of this member's instances. Returns immediately.
     public void resume() {
         wanted.updateAndGet(before -> before.with(null));
-        instances.forEach(Instance::wake);
+        instances.forEach(PoolerInstance::wake);
     }
 
     private void awaitPass(Duration atMost) throws InterruptedException {
         Deadline by = Deadline.after(time, atMost);
-        for (CountDownLatch pass : instances.stream().map(Instance::wake).toList()) {
+        for (CountDownLatch pass : instances.stream().map(PoolerInstance::wake).toList()) {
             boolean _ = pass.await(by.remaining().toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
     private void run() {
-        try (Subscription _ = node().store().watch(this::hint);
-                Subscription _ = node().listen(this::event)) {
+        try (Subscription _ = node().store().watch(this::onDcsChange);
+                Subscription _ = node().listen(this::onEvent)) {
             // An instance that an earlier agent left paused is repointed before it is resumed.
-            follow();
+            updateWantedState();
             instances.forEach(instance ->
                     threads.add(PlatformThreads.start("pgbouncer-instance", instance::run)));
             while (true) {
@@ -185,7 +185,7 @@ public final class Poolers implements AutoCloseable {
                                 : isInTransition() ? POLL_IN_TRANSITION : POLL;
                 boolean _ = wakeUps.tryAcquire(wait.toMillis(), TimeUnit.MILLISECONDS);
                 wakeUps.drainPermits();
-                follow();
+                updateWantedState();
             }
         } catch (InterruptedException _) {
             // The agent terminates.
@@ -199,14 +199,14 @@ public final class Poolers implements AutoCloseable {
         MemberStatus leader = view.leaderMember();
         return wanted.get().hold() != null
                 || leader == null
-                || !Wanted.serves(leader)
+                || !WantedPoolerState.acceptsClients(leader)
                 || leader.isPrimary() == node().status().settings().isStandbyCluster();
     }
 
     /// Wakes the thread for a relevant change in the DCS. Member keys change all the time, and
     /// matter only during a transition. The same applies to the system identifier, whose change is
     /// reported as `OTHER`.
-    private void hint(WakeUps.Hint hint) {
+    private void onDcsChange(WakeUps.Hint hint) {
         if (hint == WakeUps.Hint.LEADER
                 || ((hint == WakeUps.Hint.MEMBERS || hint == WakeUps.Hint.OTHER)
                         && isInTransition())) {
@@ -214,7 +214,7 @@ public final class Poolers implements AutoCloseable {
         }
     }
 
-    private void event(HaEvent event) {
+    private void onEvent(HaEvent event) {
         if (event instanceof HaEvent.LeaderChanged
                 || event instanceof HaEvent.MemberChanged
                 || event instanceof HaEvent.ConfigChanged) {
@@ -222,9 +222,9 @@ public final class Poolers implements AutoCloseable {
         }
     }
 
-    private void follow() throws InterruptedException {
-        Wanted before = wanted.get();
-        Wanted next = before;
+    private void updateWantedState() throws InterruptedException {
+        WantedPoolerState before = wanted.get();
+        WantedPoolerState next = before;
         Deadline by = Deadline.after(time, DCS_TIMEOUT);
         // A cached view could still show the predecessor of the member that requested the pause.
         if ((before.hold() == null ? node().store().readRecent(by) : node().store().read(by))
@@ -232,29 +232,29 @@ public final class Poolers implements AutoCloseable {
             view = seen;
             next = before.after(seen);
         }
-        Wanted.Hold hold = next.hold();
-        if (hold != null && !lasts(hold)) {
+        WantedPoolerState.RequestedPause hold = next.hold();
+        if (hold != null && !isPauseStillWanted(hold)) {
             next = next.with(null);
         }
-        Target target = next.target();
+        PoolerTarget target = next.target();
         if (file != null && target != null) {
             write(file, target);
         }
         if (!wanted.compareAndSet(before, next)) {
             wakeUps.release();
         } else if (!next.equals(before)) {
-            instances.forEach(Instance::wake);
+            instances.forEach(PoolerInstance::wake);
             changes.drainPermits();
             changes.release();
         }
     }
 
-    private boolean hasSuccessor(Wanted.Hold hold) {
+    private boolean hasSuccessor(WantedPoolerState.RequestedPause hold) {
         MemberName leader = view.leaderName();
         return leader != null && !leader.equals(hold.leader());
     }
 
-    private boolean lasts(Wanted.Hold hold) throws InterruptedException {
+    private boolean isPauseStillWanted(WantedPoolerState.RequestedPause hold) throws InterruptedException {
         if (hold.until().hasPassed()) {
             return false;
         }
@@ -279,13 +279,13 @@ public final class Poolers implements AutoCloseable {
         return time.nanos() - confirmedNanos < limit.toNanos();
     }
 
-    private void write(IncludeFile included, Target target) throws InterruptedException {
+    private void write(IncludeFile included, PoolerTarget target) throws InterruptedException {
         boolean _ =
                 alarms.target()
                         .reconcile(
                                 included.path().toString(),
                                 () ->
-                                        included.names(target)
+                                        included.pointsTo(target)
                                                 ? null
                                                 : "PgBouncer's include file does not name "
                                                         + target.address(),

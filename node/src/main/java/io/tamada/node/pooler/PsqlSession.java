@@ -83,7 +83,7 @@ final class PsqlSession implements AutoCloseable {
 
     static ProcessBuilder builder(Command command) {
         ProcessBuilder builder = new ProcessBuilder(command.argv());
-        CommandRunner.filter(builder.environment());
+        CommandRunner.removeAgentVariables(builder.environment());
         builder.environment().putAll(command.environment());
         return builder;
     }

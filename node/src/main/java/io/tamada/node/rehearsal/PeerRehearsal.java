@@ -35,7 +35,7 @@ final class PeerRehearsal {
     private static final System.Logger LOG = System.getLogger(PeerRehearsal.class.getName());
 
     /// A snapshot of this member's status and settings.
-    record Own(
+    record LocalSnapshot(
             HaStatus status,
             ClusterView view,
             Instant configuredAt,
@@ -48,7 +48,7 @@ final class PeerRehearsal {
 
     private final PeerRoutes routes;
     private final Map<Route, RefusedPassword> passwords;
-    private final Map<Route, Trial> trials = new ConcurrentHashMap<>();
+    private final Map<Route, RouteSchedule> trials = new ConcurrentHashMap<>();
     private MemberReport report = MemberReport.unreachable("not queried");
 
     /// The last access version that the member has reported. It is remembered, because a server
@@ -60,7 +60,7 @@ final class PeerRehearsal {
     PeerRehearsal(PeerRoutes routes, Map<Route, RefusedPassword> passwords) {
         this.routes = routes;
         this.passwords = passwords;
-        trials.put(Route.STATUS, new Trial(Route.STATUS));
+        trials.put(Route.STATUS, new RouteSchedule(Route.STATUS));
     }
 
     Map<Route, Rehearsed> results() {
@@ -77,21 +77,21 @@ final class PeerRehearsal {
     /// Tries the routes that are needed and due.
     ///
     /// @param logins false to leave out the logins, which cost far more than the requests
-    void run(Own own, MemberStatus member, boolean logins) throws InterruptedException {
+    void run(LocalSnapshot own, MemberStatus member, boolean logins) throws InterruptedException {
         boolean upstream =
                 !member.tags().noFailover() || own.view().leader().isHeldBy(member.name());
-        need(Route.FAILSAFE, own.status().settings().failsafe() != FailsafeMode.OFF);
-        need(
+        setNeeded(Route.FAILSAFE, own.status().settings().failsafe() != FailsafeMode.OFF);
+        setNeeded(
                 Route.REPLICATION,
                 (upstream || member.name().equals(streamsFrom(own.status())))
                         && !own.status().tags().noStream());
-        need(Route.REWIND, upstream && own.status().member().useRewind());
+        setNeeded(Route.REWIND, upstream && own.status().member().useRewind());
 
         Peer peer = new Peer(member.name(), Objects.toString(member.apiUrl(), ""));
         attempt(
                 peer,
                 Route.STATUS,
-                new Trial.Circumstances(
+                new RouteSchedule.Circumstances(
                         "",
                         List.of(own.configuredAt(), peer),
                         List.of(
@@ -118,7 +118,7 @@ final class PeerRehearsal {
         attempt(
                 peer,
                 Route.FAILSAFE,
-                new Trial.Circumstances(
+                new RouteSchedule.Circumstances(
                         configuredAt(), List.of(own.configuredAt(), peer, methods), List.of()),
                 () -> routes.failsafe(peer, methods));
         if (logins) {
@@ -145,9 +145,9 @@ final class PeerRehearsal {
                         .orElse(0));
     }
 
-    private void need(Route route, boolean needed) {
+    private void setNeeded(Route route, boolean needed) {
         if (needed) {
-            trials.computeIfAbsent(route, Trial::new);
+            trials.computeIfAbsent(route, RouteSchedule::new);
         } else {
             trials.remove(route);
         }
@@ -165,13 +165,13 @@ final class PeerRehearsal {
         return Objects.toString(report.observed().configuredAt(), "");
     }
 
-    private void logIn(Own own, MemberStatus member, Peer peer) throws InterruptedException {
+    private void logIn(LocalSnapshot own, MemberStatus member, Peer peer) throws InterruptedException {
         // The servers differ on purpose during a major upgrade, and so do access rules that depend
         // on the role. Skip the logins, and discard their earlier results.
         if (own.view().upgrade() != null
                 || (own.logins().rulesDependOnRole()
                         && !own.view().leader().isHeldBy(peer.name()))) {
-            trials.replaceAll((route, trial) -> route.isLogin() ? new Trial(route) : trial);
+            trials.replaceAll((route, trial) -> route.isLogin() ? new RouteSchedule(route) : trial);
             return;
         }
         // Skip the logins while either server is down. This member may be cloning, and then needs
@@ -179,12 +179,12 @@ final class PeerRehearsal {
         if (own.status().postgres().running() == null || expected(own, member) == null) {
             return;
         }
-        tryLogin(Route.REPLICATION, own.logins()::replicate, own, member, peer);
-        tryLogin(Route.REWIND, own.logins()::rewind, own, member, peer);
+        tryLogin(Route.REPLICATION, own.logins()::tryReplicationLogin, own, member, peer);
+        tryLogin(Route.REWIND, own.logins()::tryRewindLogin, own, member, peer);
     }
 
     private void tryLogin(
-            Route route, PeerRoutes.Login login, Own own, MemberStatus member, Peer peer)
+            Route route, PeerRoutes.Login login, LocalSnapshot own, MemberStatus member, Peer peer)
             throws InterruptedException {
         RefusedPassword password = Objects.requireNonNull(passwords.get(route));
         long passwordFile =
@@ -202,8 +202,8 @@ final class PeerRehearsal {
         boolean cutOff =
                 own.view().leader().isHeldBy(peer.name())
                         && !report.sendsTo(own.status().member().name());
-        Trial.Circumstances circumstances =
-                new Trial.Circumstances(
+        RouteSchedule.Circumstances circumstances =
+                new RouteSchedule.Circumstances(
                         configuredAt(),
                         List.of(
                                 own.configuredAt(),
@@ -213,12 +213,12 @@ final class PeerRehearsal {
                                 passwordFile,
                                 password.generation()),
                         List.of(String.valueOf(report.postmasterStart()), cutOff));
-        attempt(peer, route, circumstances, () -> checked(guarded, own, member, peer));
+        attempt(peer, route, circumstances, () -> confirmedLogin(guarded, own, member, peer));
     }
 
     /// Tries a login. A failure is reported only if the server has not been stopped or promoted
     /// since its last status.
-    private Rehearsal checked(PeerRoutes.Login login, Own own, MemberStatus member, Peer peer)
+    private Rehearsal confirmedLogin(PeerRoutes.Login login, LocalSnapshot own, MemberStatus member, Peer peer)
             throws InterruptedException {
         ExpectedServer server = expected(own, member);
         if (server == null) {
@@ -233,7 +233,7 @@ final class PeerRehearsal {
     }
 
     /// Returns what the member's server should report after a login; null if it is not running.
-    private @Nullable ExpectedServer expected(Own own, MemberStatus member) {
+    private @Nullable ExpectedServer expected(LocalSnapshot own, MemberStatus member) {
         SystemId cluster = own.view().systemId();
         String url = member.connUrl();
         if (cluster == null
@@ -252,9 +252,9 @@ final class PeerRehearsal {
                 own.status().settings().isStandbyCluster() ? Set.of() : others);
     }
 
-    private void attempt(Peer peer, Route route, Trial.Circumstances circumstances, Attempt attempt)
+    private void attempt(Peer peer, Route route, RouteSchedule.Circumstances circumstances, Attempt attempt)
             throws InterruptedException {
-        Trial trial = trials.get(route);
+        RouteSchedule trial = trials.get(route);
         if (trial == null || !trial.isDue(circumstances, routes.time().nanos())) {
             return;
         }

@@ -64,7 +64,7 @@ record PeerRoutes(MemberRelay relay, TimeSource time) {
 
     private static Rehearsal failure(MemberRelay.Reply reply) {
         return switch (reply) {
-            case MemberRelay.Reply.Silent(String problem) -> Result.UNREACHABLE.because(problem);
+            case MemberRelay.Reply.NoMemberResponse(String problem) -> Result.UNREACHABLE.because(problem);
             case MemberRelay.Reply.Answered(int code, _, String text) ->
                     (code == 401 || code == 403 ? Result.REFUSED : Result.UNREACHABLE)
                             .because(code + " " + text.lines().findFirst().orElse(""));

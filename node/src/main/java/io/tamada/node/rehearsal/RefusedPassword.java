@@ -19,13 +19,13 @@ final class RefusedPassword {
     /// The minimum time before a change on the refusing member allows a new attempt. The change
     /// that caused the refusal can take this long to appear in that member's status, and must not
     /// be mistaken for the correction.
-    private static final Duration QUIET = Duration.ofSeconds(45);
+    private static final Duration MIN_RETRY_DELAY = Duration.ofSeconds(45);
 
     interface Login {
         @Nullable String run() throws SQLException;
     }
 
-    private record Refusal(MemberName by, PasswordRefusal password, Deadline quiet) {}
+    private record Refusal(MemberName by, PasswordRefusal password, Deadline earliestRetry) {}
 
     private final TimeSource time;
     private @Nullable Refusal refusal;
@@ -42,7 +42,7 @@ final class RefusedPassword {
     ///     password
     synchronized @Nullable String logIn(MemberName member, Object configuration, Login login)
             throws SQLException {
-        if (refusal != null && refusal.password().stands(configuration)) {
+        if (refusal != null && refusal.password().stillApplies(configuration)) {
             throw refusal.password().error();
         }
         refusal = null;
@@ -54,7 +54,7 @@ final class RefusedPassword {
                         new Refusal(
                                 member,
                                 PasswordRefusal.of(configuration, e, time),
-                                Deadline.after(time, QUIET));
+                                Deadline.after(time, MIN_RETRY_DELAY));
                 changed = false;
             }
             throw e;
@@ -68,7 +68,7 @@ final class RefusedPassword {
 
     /// Returns a number that grows whenever the logins are worth another attempt.
     synchronized int generation() {
-        if (refusal != null && changed && refusal.quiet().hasPassed()) {
+        if (refusal != null && changed && refusal.earliestRetry().hasPassed()) {
             refusal = null;
             ended++;
         }

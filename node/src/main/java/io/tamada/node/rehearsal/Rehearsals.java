@@ -17,7 +17,7 @@ import io.tamada.operations.protocol.MemberObservations;
 import io.tamada.operations.protocol.MemberObservations.Rehearsed;
 import io.tamada.operations.protocol.Rehearsal;
 import io.tamada.operations.protocol.Rehearsal.Route;
-import io.tamada.pg.archive.ArchiveAccess;
+import io.tamada.pg.archive.ArchiveAccessCheck;
 import io.tamada.pg.source.LoginRehearsal;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;
@@ -52,7 +52,7 @@ public final class Rehearsals implements AutoCloseable {
     private final Function<ClusterSettings, ConfigDocument> postgresql;
     private final PeerRoutes routes;
     private final Map<Route, RefusedPassword> passwords;
-    private final ArchiveAccess archive;
+    private final ArchiveAccessCheck archive;
 
     private final Map<MemberName, PeerRehearsal> peers = new ConcurrentHashMap<>();
     private final ExecutorService threads =
@@ -77,7 +77,7 @@ public final class Rehearsals implements AutoCloseable {
                         new RefusedPassword(node.time()),
                         Route.REWIND,
                         new RefusedPassword(node.time()));
-        archive = new ArchiveAccess(node.time());
+        archive = new ArchiveAccessCheck(node.time());
         configuredAt = node.time().wall();
     }
 
@@ -91,8 +91,8 @@ public final class Rehearsals implements AutoCloseable {
                             if (view == null) {
                                 Thread.sleep(TICK.dividedBy(10));
                             } else {
-                                view.members().keySet().forEach(this::include);
-                                pause(change, Trial.STATUS_INTERVAL);
+                                view.members().keySet().forEach(this::startForMember);
+                                pause(change, RouteSchedule.STATUS_INTERVAL);
                             }
                         }
                     }
@@ -113,7 +113,7 @@ public final class Rehearsals implements AutoCloseable {
 
     /// Starts the rehearsals with a member, unless they run already. Each member has its own
     /// thread, so that an unreachable one does not delay the others.
-    private void include(MemberName name) {
+    private void startForMember(MemberName name) {
         if (name.equals(node.status().member().name()) || peers.containsKey(name)) {
             return;
         }
@@ -138,8 +138,8 @@ public final class Rehearsals implements AutoCloseable {
     }
 
     private void whileMember(MemberName name, PeerRehearsal rehearsal) throws InterruptedException {
-        Deadline calm = Deadline.after(node.time(), Duration.ZERO);
-        PeerRehearsal.Own before = null;
+        Deadline loginsAllowedAt = Deadline.after(node.time(), Duration.ZERO);
+        PeerRehearsal.LocalSnapshot before = null;
         while (true) {
             CountDownLatch change = nextChange.get();
             HaStatus status = node.status();
@@ -151,10 +151,10 @@ public final class Rehearsals implements AutoCloseable {
             if (before != null
                     && !(Objects.equals(before.view().leaderName(), view.leaderName())
                             && hasSameSettings(before, status))) {
-                calm = Deadline.after(node.time(), AFTER_CHANGE);
+                loginsAllowedAt = Deadline.after(node.time(), AFTER_CHANGE);
             }
-            before = own(status, view, before);
-            boolean logins = calm.hasPassed();
+            before = snapshot(status, view, before);
+            boolean logins = loginsAllowedAt.hasPassed();
             rehearsal.run(before, member, logins);
             if (view.leader().isHeldBy(name)) {
                 archive.update(
@@ -167,24 +167,24 @@ public final class Rehearsals implements AutoCloseable {
         }
     }
 
-    private static boolean hasSameSettings(PeerRehearsal.Own before, HaStatus status) {
+    private static boolean hasSameSettings(PeerRehearsal.LocalSnapshot before, HaStatus status) {
         return before.status().settings().document().equals(status.settings().document());
     }
 
     /// Returns the current snapshot of this member. The settings are parsed again only if they have
     /// changed.
-    private PeerRehearsal.Own own(
-            HaStatus status, ClusterView view, PeerRehearsal.@Nullable Own before) {
+    private PeerRehearsal.LocalSnapshot snapshot(
+            HaStatus status, ClusterView view, PeerRehearsal.@Nullable LocalSnapshot before) {
         Instant configured = configuredAt;
         if (before != null
                 && before.configuredAt().equals(configured)
                 && hasSameSettings(before, status)
                 && Objects.equals(before.status().systemId(), status.systemId())) {
-            return new PeerRehearsal.Own(
+            return new PeerRehearsal.LocalSnapshot(
                     status, view, configured, before.postgresql(), before.logins());
         }
         ConfigDocument section = postgresql.apply(status.settings());
-        return new PeerRehearsal.Own(
+        return new PeerRehearsal.LocalSnapshot(
                 status,
                 view,
                 configured,

@@ -10,7 +10,7 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.ha.port.internal.ServerListener;
 import io.tamada.ha.time.Deadline;
@@ -105,11 +105,11 @@ public final class LocalServer {
     /// Returns a listener that attaches a manager before a probe if the data directory is complete,
     /// and keeps the manager open during the probe. This also covers an interrupted step that an
     /// operator has completed.
-    public ServerListener listener(LocalUpgrade disk) {
+    public ServerListener listener(LocalUpgrade localUpgrade) {
         return new ServerListener() {
             @Override
             public void probeBegins() {
-                attachIfWhole(disk);
+                attachIfComplete(localUpgrade);
                 probing.lock();
             }
 
@@ -122,10 +122,10 @@ public final class LocalServer {
         };
     }
 
-    private void attachIfWhole(LocalUpgrade disk) {
+    private void attachIfComplete(LocalUpgrade localUpgrade) {
         if (manager == null && replacing.tryLock()) {
             try {
-                if (isWhole(disk)) {
+                if (isComplete(localUpgrade)) {
                     var _ = attach();
                 }
             } finally {
@@ -136,9 +136,9 @@ public final class LocalServer {
 
     /// Whether the data directory is complete and may be probed. It is true if the stage cannot be
     /// read, because a running server must still be fenced.
-    private static boolean isWhole(LocalUpgrade disk) {
+    private static boolean isComplete(LocalUpgrade localUpgrade) {
         try {
-            return disk.stage().isWhole();
+            return localUpgrade.stage().isConsistent();
         } catch (IOException | IllegalArgumentException e) {
             return true;
         }
@@ -168,7 +168,7 @@ public final class LocalServer {
     /// Returns a control that stays the same when the manager changes.
     public PostgresControl control() {
         PostgresControl none = new Detached();
-        return new RelayedPostgres(() -> Objects.requireNonNullElse(manager, none)) {
+        return new ForwardingPostgresControl(() -> Objects.requireNonNullElse(manager, none)) {
             @Override
             public Subscription onChange(Runnable wakeUp) {
                 listeners.add(wakeUp);

@@ -8,7 +8,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import io.tamada.ha.port.internal.ServerAction;
 import io.tamada.ha.upgrade.DataOffer;
 import io.tamada.ha.upgrade.LocalState;
@@ -29,22 +29,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Adds the steps of a major upgrade to the HA engine's control of PostgreSQL.
-public final class UpgradablePostgres extends RelayedPostgres implements UpgradeControl {
+public final class UpgradablePostgres extends ForwardingPostgresControl implements UpgradeControl {
     private static final System.Logger LOG = System.getLogger(UpgradablePostgres.class.getName());
     private final LocalServer server;
-    private final LocalUpgrade disk;
+    private final LocalUpgrade localUpgrade;
 
     /// Wraps a control that delegates to `server`.
-    public UpgradablePostgres(PostgresControl control, LocalServer server, LocalUpgrade disk) {
+    public UpgradablePostgres(PostgresControl control, LocalServer server, LocalUpgrade localUpgrade) {
         super(control);
         this.server = server;
-        this.disk = disk;
+        this.localUpgrade = localUpgrade;
     }
 
     @Override
     public Subscription onAction(Consumer<ServerAction> journal) {
         Subscription ofServer = super.onAction(journal);
-        Subscription ofUpgrade = disk.onAction(journal);
+        Subscription ofUpgrade = localUpgrade.onAction(journal);
         return () -> {
             ofUpgrade.close();
             ofServer.close();
@@ -54,7 +54,7 @@ public final class UpgradablePostgres extends RelayedPostgres implements Upgrade
     @Override
     public LocalState upgradeState(@Nullable UpgradeRecord record) throws InterruptedException {
         try {
-            return disk.state(record != null);
+            return localUpgrade.state(record != null);
         } catch (IOException | IllegalArgumentException e) {
             return LocalState.unreadable("could not read the state of the upgrade: " + e);
         }
@@ -82,7 +82,7 @@ public final class UpgradablePostgres extends RelayedPostgres implements Upgrade
     private TaskResult replace(UpgradeStep step)
             throws IOException, SQLException, InterruptedException {
         return server.withoutManager(() -> {
-            disk.killWriters();
+            localUpgrade.killWriters();
             return attempt(step);
         });
     }
@@ -91,37 +91,37 @@ public final class UpgradablePostgres extends RelayedPostgres implements Upgrade
             throws IOException, SQLException, InterruptedException {
         String note = null;
         switch (step.task()) {
-            case PREPARE -> disk.prepare(step.upgrade().plan());
-            case PARK -> disk.park(step.upgrade().plan());
-            case CONVERT -> disk.convert();
-            case LINK -> disk.link(Objects.toString(step.leaderUrl(), ""));
-            case SET_ASIDE -> disk.setAside(Objects.requireNonNull(step.upgrade().newId()));
-            case SWAP -> disk.swap();
-            case ANNOUNCE -> disk.announce(step.upgrade());
-            case JOIN -> disk.join();
-            case COMMIT -> note = disk.commit();
-            case FREE -> disk.free();
-            case ANALYZE -> note = disk.analyze(step.upgrade().plan());
-            case CLEAN_UP -> disk.cleanUp(step.upgrade().successor() != null);
-            case DISCARD -> disk.discard();
+            case PREPARE -> localUpgrade.prepare(step.upgrade().plan());
+            case PARK -> localUpgrade.park(step.upgrade().plan());
+            case CONVERT -> localUpgrade.convert();
+            case LINK -> localUpgrade.link(Objects.toString(step.leaderUrl(), ""));
+            case SET_ASIDE -> localUpgrade.setAside(Objects.requireNonNull(step.upgrade().newId()));
+            case SWAP -> localUpgrade.swap();
+            case ANNOUNCE -> localUpgrade.prepareFirstStart(step.upgrade());
+            case JOIN -> localUpgrade.join();
+            case COMMIT -> note = localUpgrade.commitEmptyTransaction();
+            case FREE -> localUpgrade.freeOldData();
+            case ANALYZE -> note = localUpgrade.analyze(step.upgrade().plan());
+            case CLEAN_UP -> localUpgrade.cleanUp(step.upgrade().successor() != null);
+            case DISCARD -> localUpgrade.discard();
             case RESTORE -> {
-                disk.killTools();
+                localUpgrade.killTools();
                 TaskResult stopped = server.stopLeftover();
                 if (!stopped.succeeded()) {
                     return stopped;
                 }
-                disk.restore(step.upgrade());
+                localUpgrade.restore(step.upgrade());
             }
-            case RECOVER -> disk.recover(step.upgrade().plan());
-            case FORGET -> disk.forget();
+            case RECOVER -> localUpgrade.recover(step.upgrade().plan());
+            case FORGET -> localUpgrade.forget();
         }
         return new TaskResult.Succeeded(note);
     }
 
     /// Removes the temporary cluster of a check whose agent was killed.
-    public void tidy() {
+    public void removeCheckLeftovers() {
         try {
-            disk.tidy();
+            localUpgrade.removeCheckLeftovers();
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -136,7 +136,7 @@ public final class UpgradablePostgres extends RelayedPostgres implements Upgrade
     public MemberCheck check(Path binDir, HaStatus status) throws InterruptedException {
         ClusterView view = Objects.requireNonNullElse(status.view(), ClusterView.EMPTY);
         MemberStatus leader = view.leaderMember();
-        return disk.check(
+        return localUpgrade.check(
                 binDir,
                 view.members().keySet().stream().map(MemberName::value).collect(Collectors.toSet()),
                 leader == null || leader.name().equals(status.member().name())
@@ -146,12 +146,12 @@ public final class UpgradablePostgres extends RelayedPostgres implements Upgrade
 
     /// See [LocalUpgrade#space].
     public Map<String, Object> space() {
-        return disk.space();
+        return localUpgrade.space();
     }
 
     /// Returns the step of the check in progress; null for none.
     public @Nullable String checking() {
-        return disk.checking();
+        return localUpgrade.checking();
     }
 
     /// Returns which data this member has for taking over as the leader during an upgrade.
@@ -159,7 +159,7 @@ public final class UpgradablePostgres extends RelayedPostgres implements Upgrade
         UpgradeRecord record =
                 UpgradeCodec.decode(Objects.requireNonNullElse(status.view(), ClusterView.EMPTY));
         try {
-            return record == null ? DataOffer.NONE : disk.offer(record);
+            return record == null ? DataOffer.NONE : localUpgrade.offer(record);
         } catch (IOException | IllegalArgumentException e) {
             LOG.log(System.Logger.Level.WARNING, "Could not examine the data: {0}", e.toString());
             return DataOffer.NONE;

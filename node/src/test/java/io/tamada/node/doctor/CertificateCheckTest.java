@@ -72,7 +72,7 @@ class CertificateCheckTest {
                 "restapi: {LISTEN}\netcd3: {host: '127.0.0.1:2', protocol: https, cert: EXPIRED, key: EXPIRED}",
                 "restapi: {LISTEN}\netcd3: {host: '127.0.0.1:2', protocol: https, cacert: EXPIRED}"
             })
-    void anExpiredCertificateIsReportedOnce(String yaml) {
+    void an_expired_certificate_is_reported_once(String yaml) {
         assertThat(alarms(yaml))
                 .singleElement()
                 .asString()
@@ -80,7 +80,7 @@ class CertificateCheckTest {
     }
 
     @Test
-    void theCaThatIsInUseIsAnnouncedAndNoOtherOfItsFile() throws Exception {
+    void only_the_expiry_of_the_ca_in_use_is_reported() throws Exception {
         Path newer = Certificates.authority(directory.resolve("newer")).ca();
         Path bundle = directory.resolve("bundle.crt");
         Files.writeString(
@@ -106,7 +106,7 @@ class CertificateCheckTest {
     }
 
     @Test
-    void theAlarmEndsWhenTheCertificateAndItsKeyAreRenewed() throws Exception {
+    void the_alarm_ends_when_the_certificate_and_its_key_are_renewed() throws Exception {
         Path certfile = Files.copy(expired.certificate(), directory.resolve("node.crt"));
         Path keyfile = Files.copy(expired.key(), directory.resolve("node.key"));
         String yaml =
@@ -122,7 +122,7 @@ class CertificateCheckTest {
     }
 
     @Test
-    void theFilesOfARestApiWithoutTlsRaiseNoAlarm() {
+    void the_files_of_a_rest_api_without_tls_raise_no_alarm() {
         assertThat(alarms(RAFT + "\nrestapi: {LISTEN, cafile: EXPIRED}\nctl: {certfile: EXPIRED}"))
                 .isEmpty();
     }

@@ -32,7 +32,7 @@ class ExamplesTest {
 
     @ParameterizedTest
     @MethodSource("members")
-    void serversLetInWhoHasToGetIn(Path sample) throws IOException {
+    void the_pg_hba_entries_allow_the_agent_and_the_other_members(Path sample) throws IOException {
         Path file =
                 Files.writeString(
                         folder.resolve("filled.yml"),

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class PartnerListTest {
 
     @Test
-    void aReplacedHostIsReportedWithTheListToSet() {
+    void a_replaced_host_is_reported_with_the_list_to_set() {
         Finding finding =
                 PartnerList.check(
                                 "raft", List.of("b:1", "c:1"), "a:1", List.of("a:1", "c:1", "d:1"))
@@ -19,7 +19,7 @@ class PartnerListTest {
     }
 
     @Test
-    void theOwnAddressMayBeListedAndNeedNotVoteYet() {
+    void the_own_address_may_be_listed_and_need_not_vote_yet() {
         assertThat(PartnerList.check("raft", List.of("a:1", "b:1"), "a:1", List.of("b:1")))
                 .isEmpty();
         assertThat(PartnerList.check("raft", List.of("b:1"), "a:1", List.of("a:1", "b:1")))
@@ -27,7 +27,7 @@ class PartnerListTest {
     }
 
     @Test
-    void unknownVotersAreNoEvidence() {
+    void nothing_is_reported_while_the_voters_are_unknown() {
         assertThat(PartnerList.check("raft", List.of("b:1"), "a:1", List.of())).isEmpty();
     }
 }

@@ -18,7 +18,7 @@ class DsnTest {
                 "postgresql://me:a%20b'c@10.0.0.1:5433/x",
                 "postgres://10.0.0.1/x?port=5433&user=me&password=a%20b'c"
             })
-    void bothFormsOfLibpqAreRead(String text) {
+    void both_forms_of_libpq_are_read(String text) {
         assertThat(Dsn.parse(text, Map.of()).settings())
                 .containsExactlyInAnyOrderEntriesOf(
                         Map.of(
@@ -30,7 +30,7 @@ class DsnTest {
     }
 
     @Test
-    void whatIsLeftOutComesFromTheEnvironment() {
+    void what_is_left_out_comes_from_the_environment() {
         Dsn dsn =
                 Dsn.parse(
                         "user=me",
@@ -52,7 +52,7 @@ class DsnTest {
                 "postgresql://me:sesame%zz@h/",
                 "postgresql://me:ses ame@h/"
             })
-    void anythingElseIsRefusedWithoutRepeatingIt(String text) {
+    void an_invalid_dsn_is_refused_without_being_quoted(String text) {
         assertThatThrownBy(() -> Dsn.parse(text, Map.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("--dsn: ")

@@ -125,7 +125,7 @@ class JournalFileTest {
     }
 
     @Test
-    void an_agent_goes_on_with_what_an_earlier_run_wrote_even_when_that_was_cut_off()
+    void the_journal_of_an_earlier_run_is_continued_even_if_truncated()
             throws IOException {
         Files.createDirectory(directory.resolve("logs"));
         try (JournalFile journal = start(settings(Map.of()))) {
@@ -169,7 +169,7 @@ class JournalFileTest {
     }
 
     @Test
-    void a_directory_that_is_not_there_disturbs_nobody_and_is_used_once_it_is() {
+    void a_missing_directory_is_tolerated_and_used_once_it_exists() {
         try (JournalFile journal = start(settings(Map.of()))) {
             assertThat(journal.earlier(1000)).isEmpty();
             journal.note(decision(1, "lost"));
@@ -185,7 +185,7 @@ class JournalFileTest {
     }
 
     @Test
-    void with_observations_it_is_decided_again_from_the_file() throws IOException {
+    void decisions_can_be_replayed_from_a_journal_with_observations() throws IOException {
         Files.createDirectory(directory.resolve("logs"));
         try (JournalFile journal = start(settings(Map.of("observations", true)))) {
             journal.note(decision(1, "first"));
@@ -198,7 +198,7 @@ class JournalFileTest {
     }
 
     @Test
-    void without_a_section_it_lies_beside_the_log_and_without_that_beside_the_data() {
+    void the_default_location_is_the_log_directory_or_else_next_to_the_data_directory() {
         assertThat(configured(Map.of("log", Map.of("dir", "/var/log/tamada"))).file())
                 .isEqualTo(Path.of("/var/log/tamada/a.journal"));
         JournalSettings plain = configured(Map.of());
@@ -207,7 +207,7 @@ class JournalFileTest {
     }
 
     @Test
-    void it_is_never_inside_the_data_directory() {
+    void the_journal_is_never_inside_the_data_directory() {
         for (String section : List.of("log", "journal")) {
             Map<String, Object> inside = Map.of("dir", data().resolve("log").toString());
             assertThat(configured(Map.of(section, inside)).file())
@@ -216,7 +216,7 @@ class JournalFileTest {
     }
 
     @Test
-    void only_its_owner_reads_it_beside_the_data_or_with_observations() {
+    void the_journal_is_private_next_to_the_data_directory_or_with_observations() {
         JournalSettings plain = configured(Map.of());
         try (JournalFile journal = start(plain)) {
             journal.note(decision(1, "first"));

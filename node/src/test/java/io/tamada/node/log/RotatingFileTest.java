@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RotatingFileTest {
 
     @Test
-    void byDefaultOtherUsersCanReadNoFile(@TempDir Path directory) throws IOException {
+    void by_default_other_users_can_read_no_file(@TempDir Path directory) throws IOException {
         try (RotatingFile log = new RotatingFile(directory.resolve("log"), 1, 1, -1)) {
             log.append("first\n");
             log.append("second\n");

@@ -21,12 +21,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class IncludeFileTest {
 
-    private static final Target PRIMARY = target(5432, null);
+    private static final PoolerTarget PRIMARY = target(5432, null);
 
     @TempDir private Path folder;
 
-    private static Target target(int port, @Nullable Incarnation incarnation) {
-        return new Target(new MemberName("pg1"), "postgres://10.0.0.1:" + port, incarnation);
+    private static PoolerTarget target(int port, @Nullable Incarnation incarnation) {
+        return new PoolerTarget(new MemberName("pg1"), "postgres://10.0.0.1:" + port, incarnation);
     }
 
     private IncludeFile file(String content, String mode) throws IOException {
@@ -37,10 +37,10 @@ class IncludeFileTest {
 
     /// The same inode keeps its owner, group and ACL.
     @Test
-    void aWritableFileKeepsItsInodeAndLosesAllOldContent() throws IOException {
+    void a_writable_file_keeps_its_inode_and_loses_all_old_content() throws IOException {
         IncludeFile file = file("old = host=elsewhere\n".repeat(50), "rw-r-----");
         Object inode = Files.getAttribute(file.path(), "unix:ino");
-        assertThat(file.names(PRIMARY)).isFalse();
+        assertThat(file.pointsTo(PRIMARY)).isFalse();
 
         file.write(PRIMARY);
 
@@ -49,38 +49,38 @@ class IncludeFileTest {
                 .content()
                 .contains("* = host=10.0.0.1 port=5432 pool_size=5\n")
                 .doesNotContain("elsewhere");
-        assertThat(file.names(PRIMARY)).isTrue();
-        assertThat(file.names(target(5433, null))).isFalse();
+        assertThat(file.pointsTo(PRIMARY)).isTrue();
+        assertThat(file.pointsTo(target(5433, null))).isFalse();
     }
 
     @Test
-    void aFileThatNoHeapCouldHoldIsReplaced() throws IOException {
+    void an_oversized_file_is_replaced() throws IOException {
         IncludeFile file = file("", "rw-r-----");
         try (RandomAccessFile sparse = new RandomAccessFile(file.path().toFile(), "rw")) {
             sparse.setLength(3L << 30);
         }
-        assertThat(file.names(PRIMARY)).isFalse();
+        assertThat(file.pointsTo(PRIMARY)).isFalse();
 
         file.write(PRIMARY);
 
-        assertThat(file.names(PRIMARY)).isTrue();
+        assertThat(file.pointsTo(PRIMARY)).isTrue();
     }
 
     @Test
-    void onlyAnotherKnownIncarnationIsADifference() throws IOException {
+    void only_another_known_incarnation_is_a_difference() throws IOException {
         SystemId system = new SystemId("7000000001");
         IncludeFile file = file("", "rw-r-----");
 
         file.write(target(5432, new Incarnation(system, 12)));
 
-        assertThat(file.names(target(5432, new Incarnation(system, 12)))).isTrue();
-        assertThat(file.names(target(5432, null))).isTrue();
-        assertThat(file.names(target(5432, new Incarnation(system, 1)))).isFalse();
+        assertThat(file.pointsTo(target(5432, new Incarnation(system, 12)))).isTrue();
+        assertThat(file.pointsTo(target(5432, null))).isTrue();
+        assertThat(file.pointsTo(target(5432, new Incarnation(system, 1)))).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"rw-r-----", "r--r-----"})
-    void theGroupAndTheModeAreKept(String mode) throws IOException {
+    void the_group_and_the_mode_are_kept(String mode) throws IOException {
         IncludeFile file = file("", mode);
         Object primaryGroup = Files.getAttribute(file.path(), "unix:gid");
         Optional<Integer> other =
@@ -97,7 +97,7 @@ class IncludeFileTest {
 
         file.write(PRIMARY);
 
-        assertThat(file.names(PRIMARY)).isTrue();
+        assertThat(file.pointsTo(PRIMARY)).isTrue();
         assertThat(Files.getPosixFilePermissions(file.path()))
                 .isEqualTo(PosixFilePermissions.fromString(mode));
         assumeTrue(other.isPresent(), "this user has no supplementary group");

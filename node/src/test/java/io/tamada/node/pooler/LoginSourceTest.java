@@ -33,7 +33,7 @@ class LoginSourceTest {
         "any, lookup, postgres, false",
         "pam, lookup, postgres, false"
     })
-    void theLookupPrecedesMostMethods(String type, String user, String database, boolean looksUp) {
+    void users_are_looked_up_with_most_authentication_methods(String type, String user, String database, boolean looksUp) {
         assertThat(
                         LoginSource.looksUpUsers(
                                 Map.of(
@@ -55,13 +55,13 @@ class LoginSourceTest {
         "'\"stranger\" \"a\"', UNKNOWN",
         "'', UNKNOWN"
     })
-    void theFileDecidesIfItIsPgBouncersOwn(String content, LoginSource source) throws IOException {
+    void the_file_decides_if_it_is_pgbouncers_own(String content, LoginSource source) throws IOException {
         assertThat(LoginSource.of("tamada", Map.of("auth_file", file("users", content)), KNOWN))
                 .isEqualTo(source);
     }
 
     @Test
-    void withoutAccessToTheFileOnlyAnUnlistedUserIsEvidence() {
+    void without_access_to_the_file_only_an_unlisted_user_is_evidence() {
         for (String name : Set.of(folder.resolve("missing").toString(), "pom.xml")) {
             Map<String, String> config = Map.of("auth_file", name);
 
@@ -72,14 +72,14 @@ class LoginSourceTest {
     }
 
     @Test
-    void withoutAFileEveryUserIsLookedUp() {
+    void without_a_file_every_user_is_looked_up() {
         assertThat(LoginSource.of("tamada", Map.of("auth_file", ""), KNOWN))
                 .isEqualTo(LoginSource.DATABASE);
     }
 
     @ParameterizedTest
     @CsvSource({"local all all peer # not ldap, DATABASE", "host all all all ldap, UNKNOWN"})
-    void anLdapRuleMayReplaceTheLookup(String rules, LoginSource source) throws IOException {
+    void an_ldap_rule_may_replace_the_lookup(String rules, LoginSource source) throws IOException {
         Map<String, String> config =
                 Map.of("auth_type", "hba", "auth_hba_file", file("hba", rules));
 
@@ -87,7 +87,7 @@ class LoginSourceTest {
     }
 
     @Test
-    void aFilePastTheLimitDecidesNothing() throws IOException {
+    void an_oversized_file_leaves_the_source_unknown() throws IOException {
         String users = file("users", "\"lookup\" \"" + "a".repeat(Input.BYTES_MAX) + "\"");
 
         assertThat(LoginSource.of("tamada", Map.of("auth_file", users), KNOWN))

@@ -34,7 +34,7 @@ class RefusedPasswordTest {
     }
 
     @Test
-    void aRefusedPasswordIsSentToNoMemberAgainUntilAReload() {
+    void a_refused_password_is_sent_to_no_member_again_until_a_reload() {
         for (int hour = 0; hour < 3; hour++) {
             logIn(ONE, "first");
             logIn(TWO, "first");
@@ -48,7 +48,7 @@ class RefusedPasswordTest {
     }
 
     @Test
-    void aChangeOfTheRefusingMemberAllowsOneMoreAttemptAfterAPause() {
+    void a_change_of_the_refusing_member_allows_one_more_attempt_after_a_pause() {
         error = new SQLException("FATAL: LDAP authentication failed for user", "28000");
         logIn(ONE, "first");
         password.changed(ONE);
@@ -63,7 +63,7 @@ class RefusedPasswordTest {
     }
 
     @Test
-    void aRefusalByADirectoryIsTriedAgainAfterAnHour() {
+    void a_refusal_by_a_directory_is_tried_again_after_an_hour() {
         error = new SQLException("FATAL: LDAP authentication failed for user", "28000");
         logIn(ONE, "first");
         time.advance(Duration.ofMinutes(59));
@@ -76,7 +76,7 @@ class RefusedPasswordTest {
     }
 
     @Test
-    void aMissingAccessRuleOfOneMemberSaysNothingAboutTheOthers() {
+    void a_missing_access_rule_of_one_member_says_nothing_about_the_others() {
         error = new SQLException("no pg_hba.conf entry", "28000");
         logIn(ONE, "first");
         logIn(TWO, "first");

@@ -26,14 +26,14 @@ public record Activity(String title, String message) {
     /// Returns the current activity; null if a leader is running or may be running, or if the cluster will not get one without help.
     static @Nullable Activity of(HealthFacts facts, FailoverOutlook failover) {
         ClusterView view = facts.view();
-        if (facts.serving() == null && !facts.dcsReachable() && awaitsDcs(facts)) {
+        if (facts.servingLeader() == null && !facts.dcsReachable() && awaitsDcs(facts)) {
             return new Activity("starting", "The members are waiting for the DCS to start." + WAIT);
         }
-        if (facts.serving() != null
+        if (facts.servingLeader() != null
                 || facts.isLeaderUnknown()
                 || !facts.dcsReachable()
                 || facts.members().stream()
-                        .anyMatch(m -> facts.raises(m, AlarmCode.NO_LEADER, AlarmCode.LONG_WAIT))) {
+                        .anyMatch(m -> facts.hasAlarm(m, AlarmCode.NO_LEADER, AlarmCode.LONG_WAIT))) {
             return null;
         }
         MemberStatus holder = view.leaderMember();
@@ -71,7 +71,7 @@ public record Activity(String title, String message) {
                 FAILING_OVER,
                 cause
                         + succession(facts, failover)
-                        + (failover.shortcomings().isEmpty() ? ending(facts) : ""));
+                        + (failover.shortcomings().isEmpty() ? closingSentence(facts) : ""));
     }
 
     /// Whether the leader lease is overdue and can still be expected to expire. A DCS may keep a key for twice its TTL; a key that is older will not expire by itself.
@@ -110,7 +110,7 @@ public record Activity(String title, String message) {
                                 .formatted(holder, report.state(), WAIT))
                 : new Activity(
                         FAILING_OVER,
-                        "%s is taking over from %s.%s".formatted(holder, former, ending(facts)));
+                        "%s is taking over from %s.%s".formatted(holder, former, closingSentence(facts)));
     }
 
     private static @Nullable Activity requested(ClusterView view) {
@@ -140,7 +140,7 @@ public record Activity(String title, String message) {
                 && running < 2;
     }
 
-    private static String ending(HealthFacts facts) {
+    private static String closingSentence(HealthFacts facts) {
         return blocksCommits(facts, null)
                 ? " Strict mode then blocks commits until a standby runs again."
                 : WAIT;

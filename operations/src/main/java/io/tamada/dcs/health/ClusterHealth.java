@@ -102,7 +102,7 @@ public record ClusterHealth(
     public static ClusterHealth of(HealthFacts facts, StoreServers.@Nullable Listing voters) {
         FailoverOutlook failover = FailoverOutlook.of(facts, voters);
         Activity activity = Activity.of(facts, failover);
-        MemberName serving = facts.serving();
+        MemberName serving = facts.servingLeader();
         String leader = serving == null ? null : serving.value();
         List<Reason> reasons = reasons(new ClusterFacts(facts, failover, activity, voters), leader);
         State state;
@@ -139,8 +139,8 @@ public record ClusterHealth(
                 .filter(ClusterCheck::affectsVerdict)
                 .flatMap(check -> check.run(cluster).stream())
                 .forEach(finding -> checked.put(reason(finding), finding));
-        Causes causes =
-                new Causes(
+        RootCauses causes =
+                new RootCauses(
                         Stream.concat(found.stream(), checked.keySet().stream()).toList(), leader);
         checked.forEach((reason, finding) -> {
             Reason root = causes.root(reason);
@@ -209,7 +209,7 @@ public record ClusterHealth(
     /// Returns the reasons that follow from no other, each with those that probably follow from it.
     /// The groups with a critical reason come first.
     public Map<Reason, List<Reason>> causes() {
-        Causes causes = new Causes(reasons, leader);
+        RootCauses causes = new RootCauses(reasons, leader);
         Map<Reason, List<Reason>> groups = new LinkedHashMap<>();
         for (Reason reason : reasons) {
             Reason root = causes.root(reason);
@@ -265,7 +265,7 @@ public record ClusterHealth(
         Map<String, @Nullable Object> out = new LinkedHashMap<>();
         out.put("member", reason.member());
         out.putAll(reason.alarm().document());
-        Reason root = new Causes(reasons, leader).root(reason);
+        Reason root = new RootCauses(reasons, leader).root(reason);
         if (!root.equals(reason)) {
             out.put("cause", reasons.indexOf(root));
         }

@@ -11,7 +11,7 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.policy.questions.election.Ballot;
-import io.tamada.ha.policy.questions.election.Race;
+import io.tamada.ha.policy.questions.election.ElectionConditions;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.operations.health.Claim;
 import io.tamada.operations.health.HealthFacts;
@@ -118,7 +118,7 @@ public record FailoverOutlook(
 
     static FailoverOutlook of(HealthFacts facts, StoreServers.@Nullable Listing voters) {
         Eligibility rules = facts.eligibility();
-        MemberName serving = facts.serving();
+        MemberName serving = facts.servingLeader();
         Ballot ballot = ballot(facts, rules, name -> facts.report(name).answer());
         Map<String, List<Objection>> objections = new TreeMap<>();
         for (MemberName name : survivors(facts)) {
@@ -132,40 +132,40 @@ public record FailoverOutlook(
                 .filter(name -> !eligible.contains(name))
                 .forEach(eligible::add);
         eligible.removeIf(name -> !objections.getOrDefault(name.value(), List.of()).isEmpty());
-        String obstacle = ofCluster(facts, rules, ballot, eligible);
+        String obstacle = clusterObstacle(facts, rules, ballot, eligible);
         if (obstacle.isEmpty() && eligible.isEmpty()) {
             obstacle = objections.isEmpty() ? "there is no standby" : sentences(objections);
         }
         if (obstacle.isEmpty() && serving != null) {
-            obstacle = ofVoters(facts, rules);
+            obstacle = syncStandbyObstacle(facts, rules);
         }
         if (obstacle.isEmpty() && ballot.result() instanceof Ballot.Blocked blocked) {
             obstacle = blocked.why();
         }
         if (obstacle.isEmpty()) {
-            obstacle = ofOutdatedDcs(facts, eligible.getFirst());
+            obstacle = unknownTimelineObstacle(facts, eligible.getFirst());
         }
         Claim dcs = Claim.dcsSurvives(facts, voters);
         if (obstacle.isEmpty() && voters != null && !dcs.isProven()) {
             obstacle = dcs.observation();
         }
         if (obstacle.isEmpty()) {
-            obstacle = ofRoutes(facts, rules, eligible);
+            obstacle = rehearsalObstacle(facts, rules, eligible);
         }
-        if (!obstacle.isEmpty() && survivors(facts).stream().anyMatch(facts::isDistrusted)) {
+        if (!obstacle.isEmpty() && survivors(facts).stream().anyMatch(facts::hasUntrustedCertificate)) {
             obstacle =
-                    withoutReports(
+                    obstacleWithoutReports(
                             facts,
                             voters != null && !dcs.isProven() ? dcs.observation() : NOT_CHECKED);
         }
         if (!obstacle.isEmpty()) {
             boolean unsure =
-                    ofPauseOrDcs(facts).isEmpty()
+                    pauseOrDcsObstacle(facts).isEmpty()
                             && (voters == null || dcs.isProven())
                             && survivors(facts).stream()
                                     .anyMatch(name ->
                                             facts.report(name).problem() != null
-                                                    && !facts.isDistrusted(name));
+                                                    && !facts.hasUntrustedCertificate(name));
             return new FailoverOutlook(
                     List.of(),
                     !facts.settings().isStandbyCluster(),
@@ -193,8 +193,8 @@ public record FailoverOutlook(
     }
 
     /// Returns an obstacle that does not depend on the reports of the standbys with untrusted certificates, or else `otherwise`.
-    private static String withoutReports(HealthFacts facts, String otherwise) {
-        String obstacle = ofPauseOrDcs(facts);
+    private static String obstacleWithoutReports(HealthFacts facts, String otherwise) {
+        String obstacle = pauseOrDcsObstacle(facts);
         if (!obstacle.isEmpty()) {
             return obstacle;
         }
@@ -205,7 +205,7 @@ public record FailoverOutlook(
                 : otherwise;
     }
 
-    private static String ofPauseOrDcs(HealthFacts facts) {
+    private static String pauseOrDcsObstacle(HealthFacts facts) {
         if (facts.settings().paused()) {
             return "the cluster is paused";
         }
@@ -217,42 +217,42 @@ public record FailoverOutlook(
             HealthFacts facts, Eligibility rules, Function<MemberName, PeerAnswer> answers) {
         MemberName leader = facts.view().leaderName();
         Ballot first =
-                Ballot.election(rules, survivors(facts), answers, new Race(false, leader, null));
+                Ballot.election(rules, survivors(facts), answers, new ElectionConditions(false, leader, null));
         return first.result() instanceof Ballot.Winners
                 ? first
-                : Ballot.election(rules, survivors(facts), answers, new Race(true, leader, null));
+                : Ballot.election(rules, survivors(facts), answers, new ElectionConditions(true, leader, null));
     }
 
     /// Returns why a member could not be promoted. This includes that it receives no WAL from a running leader, because it will then soon be too far behind.
     private static List<Objection> objections(
             HealthFacts facts, Eligibility rules, Ballot ballot, MemberName name) {
         Objection starved =
-                facts.serving() == null
+                facts.servingLeader() == null
                         ? null
-                        : rules.first(name, facts.report(name).answer(), Set.of(Reason.NO_WAL));
+                        : rules.firstObjection(name, facts.report(name).answer(), Set.of(Reason.NO_WAL));
         return Stream.concat(ballot.objections(name).stream(), Stream.ofNullable(starved))
                 .sorted(Comparator.comparing(Objection::reason))
                 .toList();
     }
 
     /// Returns an obstacle if the winner is on a timeline that the DCS does not know; otherwise empty. Such a winner first checks that no other timeline has commits. The result depends on what its agent remembers, and cannot be predicted here.
-    private static String ofOutdatedDcs(HealthFacts facts, MemberName winner) {
+    private static String unknownTimelineObstacle(HealthFacts facts, MemberName winner) {
         int timeline =
                 facts.report(winner).answer() instanceof Answered a ? a.lineage().timeline() : 0;
         return timeline > 1
                         && !facts.settings().isStandbyCluster()
-                        && !Timelines.isAnnounced(facts.view(), timeline)
+                        && !Timelines.isKnownToDcs(facts.view(), timeline)
                 ? "%s is on timeline %d, which the DCS does not know".formatted(winner, timeline)
                 : "";
     }
 
     /// Returns why the last commit may be on no candidate; empty if every commit reaches one.
-    private static String ofVoters(HealthFacts facts, Eligibility rules) {
+    private static String syncStandbyObstacle(HealthFacts facts, Eligibility rules) {
         SyncState sync = facts.view().sync().value();
         List<String> unfit =
                 sync.standbys().stream()
                         .filter(name ->
-                                rules.first(
+                                rules.firstObjection(
                                                 name,
                                                 facts.report(name).answer(),
                                                 Set.of(Reason.NOFAILOVER, Reason.OBSTACLE))
@@ -268,9 +268,9 @@ public record FailoverOutlook(
     }
 
     /// Returns what keeps every member from being promoted; empty if nothing does.
-    private static String ofCluster(
+    private static String clusterObstacle(
             HealthFacts facts, Eligibility rules, Ballot ballot, List<MemberName> eligible) {
-        String obstacle = ofPauseOrDcs(facts);
+        String obstacle = pauseOrDcsObstacle(facts);
         if (!obstacle.isEmpty()) {
             return obstacle;
         }
@@ -289,7 +289,7 @@ public record FailoverOutlook(
     /// Removes the candidates that could not win, because too many of their trial requests to other members fail.
     ///
     /// @return why the trial requests and logins show that a failover would or may fail; empty if they do not
-    private static String ofRoutes(
+    private static String rehearsalObstacle(
             HealthFacts facts, Eligibility rules, List<MemberName> eligible) {
         RehearsedRoutes routes = new RehearsedRoutes(facts);
         eligible.removeIf(from -> {
@@ -336,7 +336,7 @@ public record FailoverOutlook(
     private static List<MemberName> survivors(HealthFacts facts) {
         return facts.view().members().keySet().stream()
                 .filter(name ->
-                        !facts.view().leader().isHeldBy(name) && !name.equals(facts.serving()))
+                        !facts.view().leader().isHeldBy(name) && !name.equals(facts.servingLeader()))
                 .toList();
     }
 

@@ -100,8 +100,8 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
                 timeline > 0 && timeline <= Integer.MAX_VALUE ? Timeline.of((int) timeline) : null,
                 tags(),
                 flag("watchdog_failed"),
-                own().get("lease_generation") instanceof String generation ? generation : null,
-                own().containsKey(REPLAYING),
+                tamadaSection().get("lease_generation") instanceof String generation ? generation : null,
+                tamadaSection().containsKey(REPLAYING),
                 extras().lineage(),
                 obstacles());
     }
@@ -150,7 +150,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Returns the version of Tamada or Patroni; null if unknown.
     public @Nullable String agentVersion() {
-        return text(isTamada() ? own() : section("patroni"), "version");
+        return text(isTamada() ? tamadaSection() : section("patroni"), "version");
     }
 
     /// Returns `server_version_num`; 0 if PostgreSQL does not respond.
@@ -183,14 +183,14 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Returns how long ago this standby last saw the leader renew its lease; null if unknown.
     public @Nullable Duration leaderLeaseAge() {
-        return own().get(LEASE_AGE) instanceof Number age
+        return tamadaSection().get(LEASE_AGE) instanceof Number age
                 ? Duration.ofMillis(age.longValue())
                 : null;
     }
 
     /// Returns what the member's journal says about its latest term as the leader.
     public Map<?, ?> term() {
-        return own().get(OwnTerm.FIELD) instanceof Map<?, ?> term ? term : Map.of();
+        return tamadaSection().get(OwnTerm.FIELD) instanceof Map<?, ?> term ? term : Map.of();
     }
 
     /// Whether PostgreSQL was started or promoted within this time, by the member's own clock.
@@ -218,18 +218,18 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Whether the member is the leader and has neither a lease guard nor a watchdog.
     public boolean isUnfenced() {
-        return own().containsKey("unfenced");
+        return tamadaSection().containsKey("unfenced");
     }
 
     /// Whether the member, as the leader, makes the candidate of a switchover synchronous first.
     /// Patroni and releases up to 0.7.0 do not. It says so only in synchronous mode.
     public boolean makesCandidateSynchronous() {
-        return own().containsKey("makes_candidate_synchronous");
+        return tamadaSection().containsKey("makes_candidate_synchronous");
     }
 
     /// Returns the running long task; null for none.
     public @Nullable String task() {
-        return text(own(), "task");
+        return text(tamadaSection(), "task");
     }
 
     /// Whether the member is starting, stopping, copying or promoting its server.
@@ -242,7 +242,7 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
         if (task() == null) {
             return observed().upgradeCheck();
         }
-        String detail = text(own(), "task_detail");
+        String detail = text(tamadaSection(), "task_detail");
         return detail == null ? task() : task() + ", " + detail;
     }
 
@@ -274,17 +274,17 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
     }
 
     /// Whether the member has said that it could not take the leader key now.
-    private boolean failsAtDcs() {
-        return own().containsKey(DCS_FAILS)
+    private boolean hasDcsFailure() {
+        return tamadaSection().containsKey(DCS_FAILS)
                 || alarms().stream().anyMatch(alarm -> alarm.code().equals("dcs_write_refused"));
     }
 
     public boolean reachesDcs() {
-        return !own().containsKey(DCS_FAILS);
+        return !tamadaSection().containsKey(DCS_FAILS);
     }
 
     public Stream<MemberName> absentMembers() {
-        return own().get(ABSENT) instanceof List<?> names
+        return tamadaSection().get(ABSENT) instanceof List<?> names
                 ? names.stream()
                         .mapMulti((name, found) -> {
                             if (name instanceof String text
@@ -312,14 +312,14 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
         List<String> codes = extras().obstacles();
         return Stream.of(PromotionObstacle.values())
                 .filter(o ->
-                        (o == PromotionObstacle.DCS_UNREACHABLE && failsAtDcs())
+                        (o == PromotionObstacle.DCS_UNREACHABLE && hasDcsFailure())
                                 || codes.contains(o.code()))
                 .collect(Collectors.toSet());
     }
 
     /// Returns the member's observations, from which the cluster's health is evaluated.
     public MemberObservations observed() {
-        return own().get(OBSERVED) instanceof Map<?, ?> all
+        return tamadaSection().get(OBSERVED) instanceof Map<?, ?> all
                 ? MemberObservations.parse(all)
                 : MemberObservations.NONE;
     }
@@ -341,11 +341,11 @@ public record MemberReport(Map<String, @Nullable Object> document, @Nullable Str
 
     /// Returns the fields that are in the member key too.
     private MemberExtras extras() {
-        return MemberExtras.parse(own());
+        return MemberExtras.parse(tamadaSection());
     }
 
     /// Returns the fields that only Tamada reports.
-    private Map<?, ?> own() {
+    private Map<?, ?> tamadaSection() {
         return section("tamada");
     }
 

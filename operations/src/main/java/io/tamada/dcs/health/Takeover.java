@@ -32,7 +32,7 @@ public record Takeover(
 
     /// Returns null unless the leader's journal shows a failover, or a leader that was shut down.
     static @Nullable Takeover of(HealthFacts facts) {
-        MemberName leader = facts.serving();
+        MemberName leader = facts.servingLeader();
         Map<?, ?> term = leader == null ? Map.of() : facts.report(leader).term();
         Object kind = term.get(OwnTerm.KIND);
         Instant since = time(term.get(OwnTerm.SINCE));

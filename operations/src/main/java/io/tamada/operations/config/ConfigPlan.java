@@ -105,9 +105,9 @@ public final class ConfigPlan {
 
     /// Whether a configuration has this error. The fallback value in the message is ignored, because it depends on the `profile`.
     private static boolean hasMistake(ConfigDocument config, String mistake) {
-        String bare = Refusals.of(List.of(mistake));
+        String bare = ConfigRefusalText.of(List.of(mistake));
         return ClusterSettings.mistakes(config).stream()
-                .anyMatch(known -> Refusals.of(List.of(known)).equals(bare));
+                .anyMatch(known -> ConfigRefusalText.of(List.of(known)).equals(bare));
     }
 
     private void judgeDocument(List<String> problems, List<String> notes) {
@@ -262,7 +262,7 @@ public final class ConfigPlan {
                 lines.add(whose + remark.text());
             }
         });
-        return Refusals.of(lines);
+        return ConfigRefusalText.of(lines);
     }
 
     /// Returns what a user accepts by confirming the edit.

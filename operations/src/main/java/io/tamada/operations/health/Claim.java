@@ -36,14 +36,14 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                                 commitsSurvive(facts),
                                 dcsSurvives(facts, voters),
                                 writesSurvive(facts, health),
-                                checked(
+                                fromPeriodicCheck(
                                         health,
                                         facts,
                                         "commits_complete",
                                         "pg_stat_replication and pg_stat_activity",
                                         AlarmCode.COMMITS_BLOCKED,
                                         AlarmCode.COMMITS_WAITING),
-                                checked(
+                                fromPeriodicCheck(
                                         health,
                                         facts,
                                         "no_archive_backlog",
@@ -54,13 +54,13 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                                         AlarmCode.ARCHIVE_INCOMPLETE,
                                         AlarmCode.TIMELINE_GAP,
                                         AlarmCode.FOREIGN_TIMELINE),
-                                checked(
+                                fromPeriodicCheck(
                                         health,
                                         facts,
                                         "no_slot_backlog",
                                         "pg_replication_slots",
                                         AlarmCode.SLOT_RETAINS_WAL),
-                                checked(
+                                fromPeriodicCheck(
                                         health,
                                         facts,
                                         "no_expired_certificate",
@@ -303,7 +303,7 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
     /// Returns a claim that holds if every member has run a periodic check, and none has raised its alarms.
     ///
     /// @param alarms the codes that refute the claim; the first is also the name of its check
-    private static Claim checked(
+    private static Claim fromPeriodicCheck(
             ClusterHealth health,
             HealthFacts facts,
             String id,
@@ -314,16 +314,16 @@ public record Claim(String id, @Nullable Boolean holds, String observation) {
                 return new Claim(id, false, reason.about() + ": " + reason.alarm().message());
             }
         }
-        if (facts.serving() == null) {
+        if (facts.servingLeader() == null) {
             return new Claim(id, null, "no leader serves");
         }
-        List<String> silent =
+        List<String> unchecked =
                 facts.view().members().keySet().stream()
                         .filter(name -> !facts.report(name).hasChecked(alarms[0].id()))
                         .map(MemberName::value)
                         .toList();
-        return silent.isEmpty()
+        return unchecked.isEmpty()
                 ? new Claim(id, true, source + " on every member")
-                : new Claim(id, null, "not checked on " + String.join(", ", silent));
+                : new Claim(id, null, "not checked on " + String.join(", ", unchecked));
     }
 }

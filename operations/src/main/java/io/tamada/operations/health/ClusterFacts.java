@@ -32,7 +32,7 @@ public record ClusterFacts(
 
     /// Whether the cluster is getting a leader, or has only just got one.
     boolean isSettling() {
-        MemberName leader = facts.serving();
+        MemberName leader = facts.servingLeader();
         return leader == null ? activity != null : facts.report(leader).hasStartedWithin(SETTLING);
     }
 
@@ -57,7 +57,7 @@ public record ClusterFacts(
     }
 
     /// Returns a finding whose cause the member's journal shows.
-    Finding seeJournal(MemberName member, AlarmCode code, String message) {
+    Finding journalFinding(MemberName member, AlarmCode code, String message) {
         return code.finding(message, command("why", "--member", member)).about(member.value());
     }
 
@@ -66,7 +66,7 @@ public record ClusterFacts(
     /// that the leader has been cut off for a while.
     ///
     /// @return the end of a remedy; empty if a failover is not called for
-    String ifCutOff(MemberName member) {
+    String failoverAdvice(MemberName member) {
         MemberStatus leader = facts.view().leaderMember();
         if (!facts.dcsReachable()
                 || leader == null
@@ -79,9 +79,9 @@ public record ClusterFacts(
                         .filter(other -> !other.name().equals(member) && !other.tags().noFailover())
                         .filter(other -> HealthFacts.isRunning(facts.report(other.name())))
                         .toList();
-        if (!facts.raises(leader, AlarmCode.COMMITS_BLOCKED, AlarmCode.COMMITS_WAITING)
+        if (!facts.hasAlarm(leader, AlarmCode.COMMITS_BLOCKED, AlarmCode.COMMITS_WAITING)
                 && !standbys.stream()
-                        .allMatch(m -> facts.raises(m, AlarmCode.STANDBY_WITHOUT_WAL))) {
+                        .allMatch(m -> facts.hasAlarm(m, AlarmCode.STANDBY_WITHOUT_WAL))) {
             return "";
         }
         return standbys.stream()

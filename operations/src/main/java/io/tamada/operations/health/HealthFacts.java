@@ -43,10 +43,10 @@ public record HealthFacts(
         Map<MemberName, MemberReport> reports) {
 
     /// The path at which a standby probes its server before it responds.
-    public static final String FRESH = "patroni";
+    public static final String FRESH_STATUS_PATH = "patroni";
 
     /// The prefix of the problem text for a member whose certificate this client has rejected. Such a member may well be healthy.
-    public static final String DISTRUSTED = "this client does not trust the certificate of ";
+    public static final String UNTRUSTED_PREFIX = "this client does not trust the certificate of ";
 
     /// With these alarms, the agent cannot query PostgreSQL, but PostgreSQL still serves its clients.
     private static final List<AlarmCode> ONLY_THE_AGENT_IS_LOCKED_OUT =
@@ -98,7 +98,7 @@ public record HealthFacts(
                 behind.add(members.get(i));
             }
         }
-        List<MemberReport> fresh = ask.apply(behind, FRESH);
+        List<MemberReport> fresh = ask.apply(behind, FRESH_STATUS_PATH);
         for (int i = 0; i < behind.size(); i++) {
             if (fresh.get(i).problem() == null) {
                 reports.put(behind.get(i).name(), fresh.get(i));
@@ -116,12 +116,12 @@ public record HealthFacts(
     static @Nullable Objection lag(
             ClusterView view, ClusterSettings settings, MemberName name, PeerAnswer answer) {
         return Eligibility.of(view, settings)
-                .toReplace(
+                .againstRunningLeader(
                         view.status().optime(),
                         settings.maximumLagOnFailover(),
                         0,
                         view.status().lineage())
-                .first(name, answer, Set.of(Objection.Reason.LAG));
+                .firstObjection(name, answer, Set.of(Objection.Reason.LAG));
     }
 
     /// Returns the rules of an election, for the members as they report themselves.
@@ -133,9 +133,9 @@ public record HealthFacts(
         return reports.getOrDefault(name, MemberReport.unreachable("not queried"));
     }
 
-    public boolean isDistrusted(MemberName name) {
+    public boolean hasUntrustedCertificate(MemberName name) {
         String problem = report(name).problem();
-        return problem != null && problem.startsWith(DISTRUSTED);
+        return problem != null && problem.startsWith(UNTRUSTED_PREFIX);
     }
 
     /// Returns the members of the view, with the tags and the replication state of this moment.
@@ -145,7 +145,7 @@ public record HealthFacts(
 
     /// Updates a member key from the current reports. If the member's agent is down, or is Patroni before 3.1, the replication state is taken from the member that sends it WAL.
     private MemberStatus current(MemberStatus member) {
-        if (isDistrusted(member.name())) {
+        if (hasUntrustedCertificate(member.name())) {
             return member;
         }
         MemberReport report = report(member.name());
@@ -163,7 +163,7 @@ public record HealthFacts(
     }
 
     /// Whether a member has an alarm with one of these codes that is more than a note.
-    public boolean raises(MemberStatus member, AlarmCode... codes) {
+    public boolean hasAlarm(MemberStatus member, AlarmCode... codes) {
         return alarms(member).stream()
                 .anyMatch(a -> a.severity() != Severity.NOTE && Stream.of(codes).anyMatch(a::is));
     }
@@ -192,7 +192,7 @@ public record HealthFacts(
     public boolean isLeaderUnknown() {
         MemberStatus leader = view.leaderMember();
         return leader != null
-                && serving() == null
+                && servingLeader() == null
                 && report(leader.name()).problem() != null
                 && leader.isRunning()
                 && !isLeaseOverdue()
@@ -201,7 +201,7 @@ public record HealthFacts(
     }
 
     /// Returns the members that run as a primary or standby leader, whatever the leader key says.
-    List<MemberName> leading() {
+    List<MemberName> actingLeaders() {
         return reports.keySet().stream()
                 .filter(name -> leads(report(name)) || leadsUnchecked(name))
                 .sorted()
@@ -211,7 +211,7 @@ public record HealthFacts(
     /// Whether the DCS shows a member with an untrusted certificate as the running leader. This client cannot query such a member.
     private boolean leadsUnchecked(MemberName name) {
         MemberStatus key = view.member(name);
-        return isDistrusted(name) && view.leader().isHeldBy(name) && key != null && key.isRunning();
+        return hasUntrustedCertificate(name) && view.leader().isHeldBy(name) && key != null && key.isRunning();
     }
 
     private static boolean leads(MemberReport report) {
@@ -228,8 +228,8 @@ public record HealthFacts(
 
     /// Returns the member that serves as the leader; null if none does. That is the holder of the
     /// leader key, unless the key is free or may be outdated.
-    public @Nullable MemberName serving() {
-        List<MemberName> leading = leading();
+    public @Nullable MemberName servingLeader() {
+        List<MemberName> leading = actingLeaders();
         MemberName holder = view.leaderName();
         if (holder != null && leading.contains(holder)) {
             return holder;

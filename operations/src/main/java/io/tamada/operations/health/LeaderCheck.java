@@ -27,13 +27,13 @@ final class LeaderCheck implements ClusterCheck {
                                     RESTORE_DCS)));
         }
         MemberName holder = facts.view().leaderName();
-        if (holder == null && (facts.dcsReachable() || facts.serving() == null)) {
+        if (holder == null && (facts.dcsReachable() || facts.servingLeader() == null)) {
             found.add(
                     noteIf(
                             temporary,
                             AlarmCode.NO_LEADER.finding(
                                     "there is no leader", cluster.command("why"))));
-        } else if (holder != null && facts.serving() == null && !facts.isLeaderUnknown()) {
+        } else if (holder != null && facts.servingLeader() == null && !facts.isLeaderUnknown()) {
             String message =
                     holder + " holds the leader key, but is not seen to serve as the leader";
             found.add(
@@ -41,10 +41,10 @@ final class LeaderCheck implements ClusterCheck {
                             temporary,
                             HealthReasons.LEADER_DOWN.finding(message, cluster.command("why"))));
         }
-        if (facts.leading().size() > 1) {
+        if (facts.actingLeaders().size() > 1) {
             found.add(
                     HealthReasons.SEVERAL_LEADERS.finding(
-                            "several members act as the leader: " + facts.leading(),
+                            "several members act as the leader: " + facts.actingLeaders(),
                             "stop PostgreSQL on those that do not hold the leader key, and back up their data"));
         }
         for (MemberName name : facts.inFailsafe()) {

@@ -45,7 +45,7 @@ final class MembersCheck implements ClusterCheck {
         for (MemberStatus member : facts.members()) {
             MemberName name = member.name();
             MemberReport report = facts.report(name);
-            if (isDrained(facts, name.value()) && !facts.isDistrusted(name)) {
+            if (isDrained(facts, name.value()) && !facts.hasUntrustedCertificate(name)) {
                 found.add(drained(cluster, name.value(), report.problem() != null));
             } else if (report.problem() != null) {
                 found.add(unanswered(cluster, member).about(name.value()));
@@ -74,7 +74,7 @@ final class MembersCheck implements ClusterCheck {
                             HealthReasons.MISSING
                                     .finding(
                                             "is missing: its key has left the DCS",
-                                            "start it" + orRemove(cluster, name))
+                                            "start it" + removalAdvice(cluster, name))
                                     .about(name)));
         }
         if (cluster.voters() instanceof StoreServers.Listing.Seen(var all)) {
@@ -120,7 +120,7 @@ final class MembersCheck implements ClusterCheck {
     private static Finding unanswered(ClusterFacts cluster, MemberStatus member) {
         MemberName name = member.name();
         String problem = cluster.facts().report(name).problem();
-        if (cluster.facts().isDistrusted(name)) {
+        if (cluster.facts().hasUntrustedCertificate(name)) {
             return HealthReasons.NOT_CHECKED.finding(
                     "not checked, because " + problem,
                     "give the client the CA or the self-signed certificate in ctl.cacert, or correct the member's certificate");
@@ -132,12 +132,12 @@ final class MembersCheck implements ClusterCheck {
                         // An agent publishes this state last when it is shut down.
                         member.state().equals(PostgresState.STOPPED.text())
                                 ? "it was stopped; start its agent"
-                                        + orRemove(cluster, name.value())
+                                        + removalAdvice(cluster, name.value())
                                 : "check that its agent is up, and check restapi.connect_address and its firewall"
-                                        + cluster.ifCutOff(name)));
+                                        + cluster.failoverAdvice(name)));
     }
 
-    private static String orRemove(ClusterFacts cluster, String member) {
+    private static String removalAdvice(ClusterFacts cluster, String member) {
         return "; only if it is gone for good, remove it: "
                 + cluster.command("remove-member", member);
     }
@@ -156,7 +156,7 @@ final class MembersCheck implements ClusterCheck {
         String message = "PostgreSQL is in state '" + report.state() + "'";
         if (!cluster.facts().settings().paused()
                 || !List.of("stopped", "crashed").contains(report.state())) {
-            return cluster.seeJournal(name, HealthReasons.DOWN, message);
+            return cluster.journalFinding(name, HealthReasons.DOWN, message);
         }
         String remedy =
                 "start it with %s, or end the pause with %s"

@@ -165,7 +165,7 @@ public final class RehearsedRoutes {
                             Objects.toString(target.connUrl(), "not set")
                                     .replaceAll("^\\w+://(.*@)?|/.*", ""),
                             entry.to(),
-                            cluster.ifCutOff(entry.to()));
+                            cluster.failoverAdvice(entry.to()));
         }
         String check =
                 entry.route().isLogin()

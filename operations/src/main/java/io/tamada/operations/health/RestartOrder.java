@@ -20,7 +20,7 @@ public record RestartOrder(MemberStatus member, @Nullable MemberStatus restarted
                 chosen.stream()
                         .anyMatch(m ->
                                 lowers
-                                        ? m.pendingRestart().beginsWithStandbys()
+                                        ? m.pendingRestart().needsStandbysFirst()
                                         : m.isRestartPending());
         List<MemberStatus> primaries = chosen.stream().filter(MemberStatus::isPrimary).toList();
         List<MemberStatus> standbys = chosen.stream().filter(m -> !m.isPrimary()).toList();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds risks and unfinished changes that leave the cluster healthy.
 final class RiskCheck implements ClusterCheck {
 
-    private static final long SLOT_KEEPS_MAX = 1L << 30;
+    private static final long RETAINED_WAL_MAX = 1L << 30;
     private static final String FINISH =
             "finish the change on all members as docs/security.md describes";
 
@@ -49,12 +49,12 @@ final class RiskCheck implements ClusterCheck {
                                     + String.join(", ", plain),
                             FINISH));
         }
-        MemberName leader = facts.serving();
+        MemberName leader = facts.servingLeader();
         if (leader != null
                 && !facts.settings().isStandbyCluster()
                 && Boolean.FALSE.equals(facts.report(leader).observed().archives())
                 && facts.members().stream()
-                        .noneMatch(m -> facts.raises(m, AlarmCode.ARCHIVING_OFF))) {
+                        .noneMatch(m -> facts.hasAlarm(m, AlarmCode.ARCHIVING_OFF))) {
             found.add(
                     risk(
                                     "there is no WAL archive, so the data cannot be restored to a point in time",
@@ -68,12 +68,12 @@ final class RiskCheck implements ClusterCheck {
         found.addAll(differences(facts, "the agents", MemberReport::agent));
         found.addAll(differences(facts, "the PostgreSQL servers", MemberReport::serverRelease));
         // A Patroni leader raises no alarm for a slot that retains WAL.
-        if (facts.members().stream().noneMatch(m -> facts.raises(m, AlarmCode.SLOT_RETAINS_WAL))) {
+        if (facts.members().stream().noneMatch(m -> facts.hasAlarm(m, AlarmCode.SLOT_RETAINS_WAL))) {
             ClusterStatus status = facts.view().status();
             status.slotPositions()
                     .forEach((name, at) -> {
                         long kept = status.optime().minus(at);
-                        if (kept > SLOT_KEEPS_MAX) {
+                        if (kept > RETAINED_WAL_MAX) {
                             found.add(
                                     risk(
                                                     "retains %s of WAL on the leader"
@@ -107,7 +107,7 @@ final class RiskCheck implements ClusterCheck {
         if (member.isPrimary()
                 && readOnly != null
                 && !readOnly.isEmpty()
-                && !cluster.facts().raises(member, AlarmCode.PRIMARY_READ_ONLY)) {
+                && !cluster.facts().hasAlarm(member, AlarmCode.PRIMARY_READ_ONLY)) {
             found.add(
                     risk(
                             "writes fail, because default_transaction_read_only is on for "

@@ -26,14 +26,14 @@ public final class Shortcomings {
     }
 
     private static @Nullable String worst(MemberReport own, MemberReport leader) {
-        if (alone(own, leader, AlarmCode.LOCALE_MISSING)) {
+        if (hasAlarmUnlikeLeader(own, leader, AlarmCode.LOCALE_MISSING)) {
             return "lacks a locale that the data needs";
         }
         if (Boolean.TRUE.equals(leader.observed().acceptsWrites())
                 && Boolean.FALSE.equals(own.observed().acceptsWrites())) {
             return "would refuse writes";
         }
-        return alone(own, leader, AlarmCode.COLLATION_DIFFERS) || hasOtherLibc(own, leader)
+        return hasAlarmUnlikeLeader(own, leader, AlarmCode.COLLATION_DIFFERS) || hasOtherLibc(own, leader)
                 ? "may sort text differently than the indexes do"
                 : null;
     }
@@ -45,7 +45,7 @@ public final class Shortcomings {
     }
 
     /// Whether the candidate has an alarm that the leader lacks. The messages are compared, because they name the locale and its version.
-    private static boolean alone(MemberReport own, MemberReport leader, AlarmCode code) {
+    private static boolean hasAlarmUnlikeLeader(MemberReport own, MemberReport leader, AlarmCode code) {
         List<String> shared = leader.alarms().stream().map(Alarm::message).toList();
         return own.alarms().stream()
                 .anyMatch(alarm -> alarm.is(code) && !shared.contains(alarm.message()));

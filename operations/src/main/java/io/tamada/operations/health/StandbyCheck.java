@@ -40,7 +40,7 @@ final class StandbyCheck implements ClusterCheck {
     @Override
     public List<Finding> run(ClusterFacts cluster) {
         HealthFacts facts = cluster.facts();
-        MemberName leader = facts.serving();
+        MemberName leader = facts.servingLeader();
         List<Finding> found = new ArrayList<>();
         for (MemberStatus member : facts.members()) {
             MemberName name = member.name();
@@ -49,14 +49,14 @@ final class StandbyCheck implements ClusterCheck {
                 continue;
             }
             Objection obstacle =
-                    facts.eligibility().first(name, answer, Set.of(Objection.Reason.OBSTACLE));
+                    facts.eligibility().firstObjection(name, answer, Set.of(Objection.Reason.OBSTACLE));
             if (obstacle != null) {
                 boolean temporary =
                         report.hasStartedWithin(ClusterFacts.SETTLING) && !facts.isStuck(member);
                 found.add(
                         noteIf(
                                 temporary,
-                                cluster.seeJournal(
+                                cluster.journalFinding(
                                         name, HealthReasons.NOT_PROMOTABLE, obstacle.sentence())));
             }
             if (leader == null || !answer.inRecovery()) {
@@ -80,7 +80,7 @@ final class StandbyCheck implements ClusterCheck {
             return member.replicationState() != null
                     ? List.of()
                     : List.of(
-                            cluster.seeJournal(
+                            cluster.journalFinding(
                                     name,
                                     HealthReasons.NOT_REPLICATING,
                                     "replication from the source cluster is broken"));
@@ -88,15 +88,15 @@ final class StandbyCheck implements ClusterCheck {
         List<Finding> found = new ArrayList<>();
         // If the member has raised its own alarm, that already gives the cause.
         if (!Eligibility.receivesWal(member)
-                && !facts.raises(member, AlarmCode.STANDBY_WITHOUT_WAL)) {
-            found.add(cluster.seeJournal(name, HealthReasons.NOT_REPLICATING, "no WAL arrives"));
+                && !facts.hasAlarm(member, AlarmCode.STANDBY_WITHOUT_WAL)) {
+            found.add(cluster.journalFinding(name, HealthReasons.NOT_REPLICATING, "no WAL arrives"));
         }
         Timeline wanted = facts.report(leader).answer() instanceof Answered a ? a.timeline() : null;
         if (wanted != null && answer.timeline() != null && !wanted.equals(answer.timeline())) {
             String message =
                     "on timeline %s, but the leader is on timeline %s"
                             .formatted(answer.timeline(), wanted);
-            found.add(cluster.seeJournal(name, HealthReasons.OTHER_TIMELINE, message));
+            found.add(cluster.journalFinding(name, HealthReasons.OTHER_TIMELINE, message));
         }
         Objection lag = HealthFacts.lag(facts.view(), facts.settings(), name, answer);
         if (lag != null && !answer.tags().noFailover()) {

@@ -17,7 +17,7 @@ final class SynchronousCheck implements ClusterCheck {
     public List<Finding> run(ClusterFacts cluster) {
         HealthFacts facts = cluster.facts();
         ReplicationMode mode = facts.settings().replication();
-        MemberName leader = facts.serving();
+        MemberName leader = facts.servingLeader();
         if (leader == null || !facts.dcsReachable()) {
             return List.of();
         }
@@ -40,7 +40,7 @@ final class SynchronousCheck implements ClusterCheck {
                             "commits are blocked: the synchronous standbys are connected, but acknowledge nothing",
                             "check their disks, and the network and the firewall of "
                                     + leader
-                                    + cluster.ifCutOff(leader)));
+                                    + cluster.failoverAdvice(leader)));
         }
         String message =
                 "%d of %d synchronous standbys are available".formatted(available, mode.wanted());

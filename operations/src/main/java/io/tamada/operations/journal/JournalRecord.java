@@ -4,7 +4,7 @@ import io.tamada.dcs.Json;
 import io.tamada.dcs.JsonException;
 import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.JournalEntry;
-import io.tamada.ha.policy.ElectionFacts;
+import io.tamada.ha.policy.ElectionJournalKeys;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.port.internal.ServerAction;
 import java.time.Instant;
@@ -22,7 +22,7 @@ import java.util.Set;
 /// @param seen a digest of the observed state
 /// @param because the alternatives that were considered and rejected
 /// @param times the number of consecutive HA cycles with this decision
-/// @param facts the codes of [ElectionFacts] or [ServerAction#FACTS]
+/// @param facts the codes of [ElectionJournalKeys] or [ServerAction#FACTS]
 public record JournalRecord(
         Instant at,
         String member,
@@ -69,14 +69,14 @@ public record JournalRecord(
         for (String line : because) {
             if (line.endsWith(STORED_SHUTDOWN)) {
                 return Map.of(
-                        ElectionFacts.CAUSE,
-                        ElectionFacts.SHUTDOWN,
-                        ElectionFacts.FORMER_LEADER,
+                        ElectionJournalKeys.CAUSE,
+                        ElectionJournalKeys.SHUTDOWN,
+                        ElectionJournalKeys.FORMER_LEADER,
                         line.replace(STORED_SHUTDOWN, ""));
             }
         }
         return because.contains(STORED_SWITCHOVER)
-                ? Map.of(ElectionFacts.CAUSE, ElectionFacts.SWITCHOVER)
+                ? Map.of(ElectionJournalKeys.CAUSE, ElectionJournalKeys.SWITCHOVER)
                 : Map.of();
     }
 

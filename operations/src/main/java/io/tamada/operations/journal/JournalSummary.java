@@ -4,7 +4,7 @@ import io.tamada.dcs.internal.Timestamps;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.TimelineHistory;
-import io.tamada.ha.policy.ElectionFacts;
+import io.tamada.ha.policy.ElectionJournalKeys;
 import io.tamada.ha.policy.Rule;
 import java.time.Duration;
 import java.time.Instant;
@@ -153,7 +153,7 @@ public record JournalSummary(
         JournalRecord election = election(term, acquired);
         List<JournalRecord> decisions =
                 new ArrayList<>(Stream.of(election, start).distinct().toList());
-        String named = election.facts().getOrDefault(ElectionFacts.FORMER_LEADER, presumed);
+        String named = election.facts().getOrDefault(ElectionJournalKeys.FORMER_LEADER, presumed);
         List<JournalRecord> previous = previousTerm(records, election, named);
         String former = previous.isEmpty() ? named : previous.getFirst().member();
         boolean again = start.member().equals(former);
@@ -178,7 +178,7 @@ public record JournalSummary(
                                     ChangeKind.RESTART, "resumed as the leader after a restart");
         } else {
             cause =
-                    seenByWinner(
+                    causeFromWinnersJournal(
                             election,
                             term.subList(acquired, term.size()),
                             former,
@@ -242,21 +242,21 @@ public record JournalSummary(
     ///
     /// @param term the winner's records from its promotion on
     /// @param hasJournal whether the former leader's journal is available
-    private static Cause seenByWinner(
+    private static Cause causeFromWinnersJournal(
             JournalRecord election,
             List<JournalRecord> term,
             @Nullable String former,
             boolean hasJournal) {
         String name = Objects.requireNonNullElse(former, "the previous leader");
         String unavailable = "the journal of the previous leader is not available";
-        switch (election.facts().getOrDefault(ElectionFacts.CAUSE, "")) {
-            case ElectionFacts.SWITCHOVER -> {
+        switch (election.facts().getOrDefault(ElectionJournalKeys.CAUSE, "")) {
+            case ElectionJournalKeys.SWITCHOVER -> {
                 return new Cause(ChangeKind.SWITCHOVER, "switchover from " + name);
             }
-            case ElectionFacts.MANUAL_FAILOVER -> {
+            case ElectionJournalKeys.MANUAL_FAILOVER -> {
                 return new Cause(ChangeKind.FAILOVER, "requested failover");
             }
-            case ElectionFacts.SHUTDOWN -> {
+            case ElectionJournalKeys.SHUTDOWN -> {
                 return new Cause(ChangeKind.HANDOVER, name + " was shut down");
             }
             default -> {}

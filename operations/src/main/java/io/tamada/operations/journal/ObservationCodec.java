@@ -53,7 +53,7 @@ public final class ObservationCodec {
         /// Creates the lease.
         ///
         /// @throws IllegalArgumentException if this factory cannot create leases
-        HeldLease of(LeaseGrant grant, long edgeNanos);
+        HeldLease of(LeaseGrant grant, long leaseExpiryNanos);
     }
 
     /// Returns a codec that only writes.
@@ -136,14 +136,14 @@ public final class ObservationCodec {
     private Map<String, @Nullable Object> lease(HeldLease lease) {
         Map<String, @Nullable Object> result = new LinkedHashMap<>();
         result.put("grant", tree.write(lease.grant(), LeaseGrant.class));
-        result.put("edgeNanos", lease.edgeNanos());
+        result.put("edgeNanos", lease.expiryNanos());
         return result;
     }
 
     private HeldLease lease(Map<?, ?> map, Leases leases) {
         if (tree.read(map.get("grant"), LeaseGrant.class) instanceof LeaseGrant grant
-                && map.get("edgeNanos") instanceof Number edge) {
-            return leases.of(grant, edge.longValue());
+                && map.get("edgeNanos") instanceof Number leaseExpiry) {
+            return leases.of(grant, leaseExpiry.longValue());
         }
         throw new JsonException("JSON: a lease was expected");
     }

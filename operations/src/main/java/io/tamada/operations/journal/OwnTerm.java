@@ -1,7 +1,7 @@
 package io.tamada.operations.journal;
 
 import io.tamada.ha.model.MemberName;
-import io.tamada.ha.policy.ElectionFacts;
+import io.tamada.ha.policy.ElectionJournalKeys;
 import io.tamada.ha.policy.Rule;
 import java.util.Collections;
 import java.util.List;
@@ -57,7 +57,7 @@ public final class OwnTerm {
             out.put(FORMER_LEADER, term.former());
         }
         for (JournalRecord decision : term.decisions()) {
-            String seen = decision.facts().get(ElectionFacts.FORMER_SEEN);
+            String seen = decision.facts().get(ElectionJournalKeys.FORMER_SEEN);
             if (seen != null) {
                 out.put(FORMER_SEEN, seen);
             }

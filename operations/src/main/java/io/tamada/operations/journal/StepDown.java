@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 record StepDown(JournalRecord decision, ChangeKind kind, String phrase) {
 
     /// @param phrase takes the member's name
-    private record Way(ChangeKind kind, String phrase, Set<Rule> rules) {}
+    private record StepDownCause(ChangeKind kind, String phrase, Set<Rule> rules) {}
 
-    private static final List<Way> WAYS =
+    private static final List<StepDownCause> CAUSES =
             List.of(
-                    new Way(ChangeKind.SWITCHOVER, "switchover from %s", Set.of(Rule.HAND_OVER)),
-                    new Way(
+                    new StepDownCause(ChangeKind.SWITCHOVER, "switchover from %s", Set.of(Rule.HAND_OVER)),
+                    new StepDownCause(
                             ChangeKind.HANDOVER,
                             "the agent on %s was stopped",
                             Set.of(Rule.LEAVE_HANDS_OVER, Rule.LEAVE_STOPS, Rule.LEAVE_RELEASES)),
@@ -45,8 +45,8 @@ record StepDown(JournalRecord decision, ChangeKind kind, String phrase) {
                             Rule.RELEASE_BROKEN_DATA,
                             Rule.FOREIGN_LEADER));
 
-    private static Way failure(String phrase, Rule... rules) {
-        return new Way(ChangeKind.FAILOVER, phrase, Set.of(rules));
+    private static StepDownCause failure(String phrase, Rule... rules) {
+        return new StepDownCause(ChangeKind.FAILOVER, phrase, Set.of(rules));
     }
 
     /// Finds the first step-down in the records; null if there is none. The first is the cause, and later ones are its consequences.
@@ -54,10 +54,10 @@ record StepDown(JournalRecord decision, ChangeKind kind, String phrase) {
     /// @param end a leader's records, from its last decision as the leader
     static @Nullable StepDown in(List<JournalRecord> end) {
         for (JournalRecord record : end) {
-            for (Way way : WAYS) {
-                if (record.isAnyOf(way.rules())) {
+            for (StepDownCause cause : CAUSES) {
+                if (record.isAnyOf(cause.rules())) {
                     return new StepDown(
-                            record, way.kind(), way.phrase().replace("%s", record.member()));
+                            record, cause.kind(), cause.phrase().replace("%s", record.member()));
                 }
             }
         }

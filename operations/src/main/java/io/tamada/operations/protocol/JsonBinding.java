@@ -179,7 +179,7 @@ public final class JsonBinding {
                 return map(tree, declared);
             }
             return tree instanceof Map<?, ?> map && type != Object.class
-                    ? made(map, declared)
+                    ? readRecord(map, declared)
                     : tree;
         } catch (RuntimeException e) {
             throw e instanceof JsonException known
@@ -216,7 +216,7 @@ public final class JsonBinding {
         return type.isRecord() ? construct(type, Map.of("value", text), type) : text;
     }
 
-    private Object made(Map<?, ?> tree, Type as) {
+    private Object readRecord(Map<?, ?> tree, Type as) {
         Class<?> declared = raw(as);
         Object kind = tree.get(KIND);
         Class<?> type = kind == null ? declared : permitted(declared, (String) kind);

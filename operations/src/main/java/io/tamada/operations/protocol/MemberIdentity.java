@@ -78,13 +78,13 @@ public record MemberIdentity(String scope, String name, String systemId) {
         return new MemberIdentity(scope, member.value(), systemId);
     }
 
-    public MemberIdentity withAnyData() {
+    public MemberIdentity withoutSystemId() {
         return new MemberIdentity(scope, name, "");
     }
 
     /// Whether this is known to be the given member.
     public boolean is(String cluster, MemberName member) {
-        return withAnyData().equals(new MemberIdentity(cluster, member.value(), ""));
+        return withoutSystemId().equals(new MemberIdentity(cluster, member.value(), ""));
     }
 
     public boolean contradicts(MemberIdentity other) {
@@ -98,7 +98,7 @@ public record MemberIdentity(String scope, String name, String systemId) {
     }
 
     /// Returns why this member counts as unreachable when another has answered.
-    public String misdirected() {
+    public String misdirectedMessage() {
         return "the address of " + name + " now belongs to another member or cluster";
     }
 }

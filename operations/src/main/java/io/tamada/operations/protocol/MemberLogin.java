@@ -27,20 +27,20 @@ public final class MemberLogin {
     private final boolean verifiesTls;
 
     /// Sends one request.
-    public interface Line {
+    public interface RequestSender {
         CompletableFuture<HttpResponse<String>> send(HttpRequest request);
     }
 
     /// A read whose response can identify a Patroni member, which ignores the recipient header.
     ///
     /// @param identifies tests the body of the response
-    public record Question(String path, Predicate<String> identifies) {}
+    public record IdentityProbe(String path, Predicate<String> identifies) {}
 
     /// The request was not executed, because the server may be someone else.
-    public static final class Unidentified extends RuntimeException {
+    public static final class UnidentifiedServerException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        public Unidentified(String message) {
+        public UnidentifiedServerException(String message) {
             super(message);
         }
     }
@@ -57,36 +57,36 @@ public final class MemberLogin {
         return "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8));
     }
 
-    /// Sends a request. A read gets the password only after the server has demanded it. Fails with [Unidentified] if the password is needed and must not be sent.
+    /// Sends a request. A read gets the password only after the server has demanded it. Fails with [UnidentifiedServerException] if the password is needed and must not be sent.
     ///
     /// @param first the reads to try for the identification, before the server's status is requested
     public CompletableFuture<HttpResponse<String>> send(
-            HttpRequest request, MemberIdentity wanted, Line line, List<Question> first) {
+            HttpRequest request, MemberIdentity wanted, RequestSender sender, List<IdentityProbe> first) {
         if (authorization == null) {
-            return line.send(request);
+            return sender.send(request);
         }
         HttpRequest authorized =
                 HttpRequest.newBuilder(request, (_, _) -> true)
                         .header("Authorization", authorization)
                         .build();
-        List<Question> questions =
+        List<IdentityProbe> probes =
                 Stream.concat(first.stream(), Stream.of(status(wanted))).toList();
         if (!request.method().equals("GET") || request.uri().getPath().equals(HISTORY)) {
-            return afterIdentification(authorized, wanted, line, questions);
+            return afterIdentification(authorized, wanted, sender, probes);
         }
-        return line.send(request)
+        return sender.send(request)
                 .thenCompose(response -> {
                     if (response.statusCode() != 401) {
                         return completedFuture(response);
                     }
                     return confirms(response, wanted)
-                            ? line.send(authorized)
-                            : afterIdentification(authorized, wanted, line, questions);
+                            ? sender.send(authorized)
+                            : afterIdentification(authorized, wanted, sender, probes);
                 });
     }
 
-    private static Question status(MemberIdentity wanted) {
-        return new Question(
+    private static IdentityProbe status(MemberIdentity wanted) {
+        return new IdentityProbe(
                 "/patroni?cached=true",
                 body -> {
                     MemberIdentity found = MemberIdentity.ofStatus(body);
@@ -95,28 +95,28 @@ public final class MemberLogin {
     }
 
     private CompletableFuture<HttpResponse<String>> afterIdentification(
-            HttpRequest authorized, MemberIdentity wanted, Line line, List<Question> questions) {
+            HttpRequest authorized, MemberIdentity wanted, RequestSender sender, List<IdentityProbe> probes) {
         if (verifiesTls && authorized.uri().getScheme().equalsIgnoreCase("https")) {
-            return line.send(authorized);
+            return sender.send(authorized);
         }
-        Question question = questions.getFirst();
+        IdentityProbe probe = probes.getFirst();
         HttpRequest asking =
                 HttpRequest.newBuilder(authorized, (name, _) -> name.equalsIgnoreCase("User-Agent"))
-                        .uri(authorized.uri().resolve(question.path()))
+                        .uri(authorized.uri().resolve(probe.path()))
                         .header(MemberIdentity.HEADER, wanted.header())
                         .GET()
                         .build();
-        return line.send(asking)
+        return sender.send(asking)
                 .thenCompose(response -> {
-                    if (confirms(response, wanted) || question.identifies().test(response.body())) {
-                        return line.send(authorized);
+                    if (confirms(response, wanted) || probe.identifies().test(response.body())) {
+                        return sender.send(authorized);
                     }
-                    return questions.size() > 1
+                    return probes.size() > 1
                             ? afterIdentification(
                                     authorized,
                                     wanted,
-                                    line,
-                                    questions.subList(1, questions.size()))
+                                    sender,
+                                    probes.subList(1, probes.size()))
                             : failedFuture(unidentified(response, wanted));
                 });
     }
@@ -134,11 +134,11 @@ public final class MemberLogin {
                         .contains(MemberIdentity.CHECKED);
     }
 
-    private static Unidentified unidentified(HttpResponse<String> response, MemberIdentity wanted) {
-        return new Unidentified(
+    private static UnidentifiedServerException unidentified(HttpResponse<String> response, MemberIdentity wanted) {
+        return new UnidentifiedServerException(
                 response.statusCode() == MemberIdentity.MISDIRECTED
                                 || MemberIdentity.ofStatus(response.body()).contradicts(wanted)
-                        ? wanted.misdirected()
+                        ? wanted.misdirectedMessage()
                         : "the server at %s did not identify itself as the member (status %d), so it was not sent the password"
                                 .formatted(response.uri().getAuthority(), response.statusCode()));
     }

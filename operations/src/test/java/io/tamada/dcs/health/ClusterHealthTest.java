@@ -109,7 +109,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aDrainedMemberThatIsAwayIsANoteThatExplainsItsVoter() {
+    void a_drained_member_that_is_away_is_a_note_that_explains_its_voter() {
         config.put("member_tags", Map.of("c", Map.of("drained", true)));
         expect(State.DEGRADED, "c member_drained");
 
@@ -130,7 +130,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aDrainExcusesNoOtherLoss() {
+    void a_drain_does_not_hide_the_loss_of_another_member() {
         config.put("member_tags", Map.of("c", Map.of("drained", true)));
         reports.remove(B);
         assertThat(ClusterHealth.of(facts(), voters).reasons())
@@ -140,7 +140,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void asynchronousReplicationIsHealthyButMayLoseCommits() {
+    void asynchronous_replication_is_healthy_but_may_lose_commits() {
         ClusterHealth health = expect(State.HEALTHY);
         assertThat(health.summary()).isEqualTo("healthy, 3 of 3 members healthy");
         assertThat(health.failover().sentence())
@@ -148,7 +148,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aStandbyThatAnUpgradeHoldsBackIsANoteThatNamesTheNextCommand() {
+    void a_standby_that_an_upgrade_holds_back_is_a_note_that_names_the_next_command() {
         report(
                 C,
                 "'state': 'stopped', 'role': 'replica', 'tamada': {'notes': [{'code': 'upgrade_unfinished', 'severity': 'note', 'message': 'is held', 'remedy': 'finish it'}]}");
@@ -162,7 +162,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void commitsSurviveTheLeadersSiteOnlyIfAnotherSiteMustAcknowledge() {
+    void commits_survive_the_leaders_site_only_if_another_site_must_acknowledge() {
         Map.of(A, "east", B, "east", C, "west")
                 .forEach((name, site) ->
                         view.member(
@@ -187,7 +187,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void onlyASynchronousStandbyCanTakeOver() {
+    void only_a_synchronous_standby_can_take_over() {
         config.put("synchronous_mode", true);
         view.sync(SyncState.of(A, List.of(C), 0));
         assertThat(expect(State.HEALTHY).failover().sentence())
@@ -204,7 +204,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void strictModeWithoutAStandbyBlocksCommits() {
+    void strict_mode_without_a_standby_blocks_commits() {
         config.putAll(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
         view.sync(SyncState.of(A, List.of(C), 0));
         reports.remove(C);
@@ -218,7 +218,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void commitsAreNotPromisedWhileTheArchiveCanReplaceAStandbysWal() {
+    void commits_are_not_promised_while_the_archive_can_replace_a_standbys_wal() {
         config.put("synchronous_mode", "quorum");
         view.sync(SyncState.of(A, List.of(B, C), 1));
         standby(
@@ -235,7 +235,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aQuorumElectionNeedsEnoughVoters() {
+    void a_quorum_election_needs_enough_voters() {
         config.put("synchronous_mode", "quorum");
         view.sync(SyncState.of(A, List.of(B, C), 1));
         assertThat(expect(State.HEALTHY).failover().mayLoseCommits()).isFalse();
@@ -251,14 +251,14 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aStandbyThatReceivesNoWalCannotTakeOver() {
+    void a_standby_that_receives_no_wal_cannot_take_over() {
         standby(B, END, "'tags': {}");
         assertThat(expect(State.DEGRADED, "b replication_broken").failover().candidates())
                 .containsExactly("c");
     }
 
     @Test
-    void aLaggingStandbyMattersUnlessItIsNoCandidate() {
+    void a_lagging_standby_matters_unless_it_is_no_candidate() {
         standby(B, 1, STREAMING);
         expect(State.DEGRADED, "b replication_lag");
         standby(
@@ -278,7 +278,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aLeaderThatDoesNotRespondIsUnknownWhileItRenewsItsLease() {
+    void a_leader_that_does_not_respond_is_unknown_while_it_renews_its_lease() {
         reports.remove(A);
         leaderRenewed(3);
         ClusterHealth health = expect(State.UNKNOWN, "a member_unreachable");
@@ -291,7 +291,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aClusterWhoseMembersAllTimeOutIsUnknown() {
+    void a_cluster_whose_members_all_time_out_is_unknown() {
         reports.clear();
         ClusterHealth health = ClusterHealth.of(facts());
         assertThat(health.state()).isEqualTo(State.UNKNOWN);
@@ -299,7 +299,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aLeaderThatHasStoppedRenewingIsBeingReplaced() {
+    void a_leader_that_has_stopped_renewing_is_being_replaced() {
         config.put("synchronous_mode", true);
         view.sync(SyncState.of(A, List.of(B), 0));
         reports.remove(A);
@@ -335,7 +335,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aRequestedFailoverPromisesNothing() {
+    void a_requested_failover_is_not_guaranteed_to_keep_commits() {
         synchronousLeaderFailed();
         view.failover(new FailoverRequest.Failover(C));
         assertThat(description()).isEqualTo("failing over. A failover to c was requested.");
@@ -345,7 +345,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aFailoverAfterAnUnfinishedPromotionMayLoseCommits() {
+    void a_failover_after_an_unfinished_promotion_may_lose_commits() {
         synchronousLeaderFailed();
         view.status(
                 view.build()
@@ -355,7 +355,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aLeaderKeyThatDoesNotExpireIsAnAlarm() {
+    void a_leader_key_that_does_not_expire_is_an_alarm() {
         synchronousLeaderFailed();
         leaderRenewed(61);
         assertThat(description()).startsWith("unavailable");
@@ -363,7 +363,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aLeaderThatHasPublishedBlockedCommitsIsNotUnknown() {
+    void a_leader_that_has_published_blocked_commits_is_not_unknown() {
         reports.remove(A);
         Map<String, Object> blocked = Map.of("alarms", List.of(Map.of("code", "commits_blocked")));
         view.member(MemberStatus.builder(A).extra(MemberExtras.parse(blocked)).build());
@@ -371,14 +371,14 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aPatroniStandbyIsNoProofThatTheDcsWorks() {
+    void a_patroni_standby_is_no_proof_that_the_dcs_works() {
         reports.remove(A);
         dcsReachable = false;
         assertThat(ClusterHealth.of(facts()).state()).isEqualTo(State.UNAVAILABLE);
     }
 
     @Test
-    void waitingBringsNoLeaderInAPause() {
+    void a_paused_cluster_without_a_leader_is_not_reported_as_recovering() {
         config.put("pause", true);
         report(A, "'state': 'stopping', 'role': 'primary'");
         assertThat(description()).startsWith("unavailable");
@@ -389,7 +389,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aMemberThatHasLostTheDcsDoesNotStayNew() {
+    void a_member_without_the_dcs_is_not_considered_recently_started() {
         primary(
                 A,
                 "'postmaster_start_time': '1970-01-01 00:01:00+00:00', 'dcs_last_seen': 65, 'tamada': {'dcs_unreachable': true}");
@@ -399,7 +399,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aFailoverWithoutLossSaysNothingAboutTheOneBeforeIt() {
+    void a_failover_without_loss_says_nothing_about_the_one_before_it() {
         failedOver();
         primary(
                 B,
@@ -436,7 +436,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void noCommitsWereLostOnlyIfTheElectionHasProvenIt() {
+    void no_commits_were_lost_only_if_the_election_has_proven_it() {
         failedOver();
         String past =
                 "degraded. a is missing since 03:12:40. b took over at 03:12:55; writes were stopped for 15 s, and ";
@@ -453,7 +453,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aFormerLeaderThatReturnsSaysWhetherCommitsWereLost() {
+    void a_former_leader_that_returns_says_whether_commits_were_lost() {
         failedOver();
         view.member(MemberStatus.builder(A).build());
         standby(A, END, STREAMING);
@@ -474,7 +474,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void plannedWorkIsANoteUntilTheMemberRaisesAnAlarm() {
+    void planned_work_is_a_note_until_the_member_raises_an_alarm() {
         view.withoutMember(C).status(new ClusterStatus(Lsn.of(END), Map.of(), Set.of("a", "b")));
         report(B, "'state': 'creating replica', 'role': 'uninitialized'");
         assertThat(
@@ -487,7 +487,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aCloneIsNoExcuseForAClusterWithoutALeader() {
+    void a_running_clone_does_not_hide_that_there_is_no_leader() {
         view.leader(LeaderKey.free()).initialized(new SystemId("1234567890"));
         report(A, "'state': 'stopped', 'role': 'replica'");
         report(B, "'state': 'stopped', 'role': 'replica'");
@@ -497,7 +497,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aClusterThatIsSecondsOldGetsOnlyNotes() {
+    void a_cluster_that_is_seconds_old_gets_only_notes() {
         view.withoutMember(B).withoutMember(C).status(ClusterStatus.UNKNOWN);
         voters(true, true, false);
         String started = "'postmaster_start_time': '1970-01-01 00:01:00+00:00', 'dcs_last_seen': ";
@@ -516,7 +516,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aNewClusterThatWaitsForItsDcsIsStarting() {
+    void a_new_cluster_that_waits_for_its_dcs_is_starting() {
         dcsReachable = false;
         view.leader(LeaderKey.free())
                 .withoutMember(B)
@@ -532,7 +532,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aSwitchoverNeedsNoAction() {
+    void a_switchover_needs_no_action() {
         view.failover(new FailoverRequest.Switchover(A, B, null));
         report(A, "'state': 'stopped', 'role': 'primary'");
         ClusterHealth health = expect(State.UNAVAILABLE, "cluster leader_down", "a member_down");
@@ -541,7 +541,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aLostHostHasOneRemedy() {
+    void a_lost_host_has_one_remedy() {
         view.withoutMember(C);
         voters(true, true, false);
         assertThat(ClusterHealth.of(facts(), voters).reasons())
@@ -553,7 +553,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aPrimaryThatOnlyLocksOutItsAgentIsAvailable() {
+    void a_primary_that_only_locks_out_its_agent_is_available() {
         report(
                 A,
                 "'state': 'unknown', 'role': 'primary', 'tamada': {'alarms': [{'code': 'login_refused'}]}");
@@ -563,7 +563,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void alarmsAreReasons() {
+    void alarms_are_reasons() {
         primary(
                 A,
                 "'tamada': {'alarms': [{'code': 'x', 'severity': 'warning', 'since': '2026-01-01T00:00:00Z'}]}");
@@ -577,7 +577,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aPausedClusterDoesNotFailOverAndMayRunWithoutTheKey() {
+    void a_paused_cluster_does_not_fail_over_and_may_run_without_the_key() {
         config.put("pause", true);
         assertThat(expect(State.DEGRADED, "cluster cluster_paused").failover().isPossible())
                 .isFalse();
@@ -586,7 +586,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void withoutTheDcsTheMembersSayWhoLeads() {
+    void without_the_dcs_the_members_say_who_leads() {
         dcsReachable = false;
         standby(A, END, STREAMING);
         expect(State.UNAVAILABLE, "cluster dcs_unreachable", "cluster leader_down");
@@ -597,7 +597,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aPrimaryInFailsafeModeServesWithoutItsKeys() {
+    void a_primary_in_failsafe_mode_serves_without_its_keys() {
         config.put("failsafe_mode", true);
         view.leader(LeaderKey.free())
                 .withoutMember(A)
@@ -615,7 +615,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void quorumFailsafeNeedsAMajority() {
+    void quorum_failsafe_needs_a_majority() {
         config.put("failsafe_mode", "quorum");
         view.failsafe(new FailsafeList(Map.of(A, "a", B, "b", C, "c"), Duration.ofSeconds(30)));
         expect(State.HEALTHY);
@@ -624,7 +624,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aSecondPrimaryIsReportedAndBlocksAFailover() {
+    void a_second_primary_is_reported_and_blocks_a_failover() {
         primary(B, "'tags': {}");
         assertThat(
                         expect(
@@ -637,7 +637,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aStandbyClusterHasNoCommitsToLose() {
+    void a_standby_cluster_has_no_commits_to_lose() {
         config.put("standby_cluster", Map.of("host", "source"));
         String leader =
                 "'state': 'running', 'role': 'standby_leader', 'timeline': 1, 'xlog': {'received_location': 5000000}";
@@ -648,7 +648,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aMemberIsMissingWhileItHasSlots() {
+    void a_member_is_missing_while_it_has_slots() {
         view.withoutMember(C);
         ClusterHealth health = expect(State.DEGRADED, "c member_missing");
         assertThat(health.summary()).isEqualTo("degraded, 2 of 3 members healthy");
@@ -660,14 +660,14 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aSingleMemberCannotFailOver() {
+    void a_single_member_cannot_fail_over() {
         view.withoutMember(B).withoutMember(C).status(ClusterStatus.UNKNOWN);
         assertThat(expect(State.DEGRADED, "cluster no_failover_candidate").failover().sentence())
                 .isEqualTo("A failover would fail: there is no standby");
     }
 
     @Test
-    void aResponseFromSomethingElseIsNotAStatus() {
+    void a_response_from_something_else_is_not_a_status() {
         reports.put(C, MemberReport.parse("<html>"));
         expect(State.DEGRADED, "c member_unreachable");
         report(C, "");
@@ -682,7 +682,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void commitsArePromisedOnlyIfTheyAreSeenToWait() {
+    void commits_are_promised_only_if_they_are_seen_to_wait() {
         config.put("synchronous_mode", true);
         view.sync(SyncState.of(A, List.of(C), 0));
         observes("local", "");
@@ -694,7 +694,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void logicalConsumersAreNamedUnlessTheyAreSeenToWait() {
+    void logical_consumers_are_named_unless_they_are_seen_to_wait() {
         config.put("synchronous_mode", true);
         config.put("slots", Map.of("feed", Map.of("database", "app", "plugin", "pgoutput")));
         view.sync(SyncState.of(A, List.of(C), 0));
@@ -714,7 +714,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aNewLogicalSlotIsNamedUntilTheDcsListsItAndEveryCandidateHasIt() {
+    void a_new_logical_slot_is_named_until_the_dcs_lists_it_and_every_candidate_has_it() {
         config.put("synchronous_mode", true);
         config.put("slots", Map.of("feed", Map.of("database", "app", "plugin", "pgoutput")));
         view.sync(SyncState.of(A, List.of(C), 0));
@@ -742,7 +742,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aFailoverNeedsAMajorityOfVotersWithoutTheLeader() {
+    void a_failover_needs_a_majority_of_voters_without_the_leader() {
         voters(true, true, true);
         expect(State.HEALTHY);
         voters(true, true);
@@ -758,7 +758,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void noFailoverIsPromisedToMembersThatCannotUseTheDcs() {
+    void no_failover_is_promised_to_members_that_cannot_use_the_dcs() {
         standby(B, END, STREAMING + ", 'tamada': {'dcs_unreachable': true}");
         assertThat(ClusterHealth.of(facts()).failover().candidates()).containsExactly("c");
 
@@ -778,7 +778,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aVoterThatCannotLeadMayHaveTheOnlyCopyOfACommit() {
+    void a_voter_that_cannot_lead_may_have_the_only_copy_of_a_commit() {
         config.put("synchronous_mode", "quorum");
         standby(
                 C,
@@ -796,7 +796,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void theCostOfDelayedReplayIsKnownBeforehand() {
+    void the_cost_of_delayed_replay_is_known_beforehand() {
         config.put("synchronous_mode", "quorum");
         view.sync(SyncState.of(A, List.of(B), 0));
         standby(
@@ -820,7 +820,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aSynchronousStandbyOutsideTheFailsafeListNeedsAnAnswerOfEveryListedMember() {
+    void a_synchronous_standby_outside_the_failsafe_list_needs_an_answer_of_every_listed_member() {
         config.putAll(Map.of("synchronous_mode", true, "failsafe_mode", true));
         view.leader(LeaderKey.free())
                 .sync(SyncState.of(A, List.of(B), 0))
@@ -866,7 +866,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void membersThatTheCallerDistrustsAreJudgedByTheirKeys() {
+    void members_with_untrusted_certificates_are_evaluated_by_their_keys() {
         strictQuorum();
         for (MemberName name : List.of(A, B, C)) {
             view.member(
@@ -874,7 +874,7 @@ class ClusterHealthTest {
                             .state("running")
                             .replicationState(name.equals(A) ? null : "streaming")
                             .build());
-            reports.put(name, MemberReport.unreachable(HealthFacts.DISTRUSTED + name));
+            reports.put(name, MemberReport.unreachable(HealthFacts.UNTRUSTED_PREFIX + name));
         }
         ClusterHealth health =
                 expect(
@@ -890,7 +890,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aFailoverIsPromisedOnlyAfterItsRequestsHaveWorked() {
+    void a_failover_is_promised_only_after_its_requests_have_worked() {
         strictQuorum();
         rehearses(B, "status", "pending");
         rehearses(C, "failsafe", "pending");
@@ -913,7 +913,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aCandidateThatNobodyCouldFollowBlocksOnlyStrictMode() {
+    void a_candidate_that_nobody_could_follow_blocks_only_strict_mode() {
         rehearses(B, "replication", "wrong_server");
         assertThat(expect(State.DEGRADED, "c connect_address_unusable").failover().isPossible())
                 .isTrue();
@@ -930,7 +930,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aFailedRehearsalWithAMemberThatIsDownIsNoReason() {
+    void a_failed_rehearsal_with_a_member_that_is_down_is_not_reported() {
         rehearses(B, "replication", "unreachable");
         report(C, "'state': 'stopped', 'role': 'replica'");
         expect(State.DEGRADED, "c member_down");
@@ -941,7 +941,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void standbysThatAcknowledgeNothingBlockCommits() {
+    void standbys_that_acknowledge_nothing_block_commits() {
         strictQuorum();
         primary(A, "'tamada': {'observed': {'stalled_standbys': ['b']}}");
         expect(State.HEALTHY);
@@ -964,7 +964,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aLostMemberIsNotBlamedForCommitsThatWaitForAClone() {
+    void a_lost_member_is_not_blamed_for_commits_that_wait_for_a_clone() {
         strictQuorum();
         reports.remove(C);
         report(B, "'state': 'creating replica', 'role': 'uninitialized'");
@@ -975,7 +975,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aPlanWarnsOfBlockedCommitsOnlyForTheLastStandbyThatConfirmsThem() {
+    void a_plan_warns_of_blocked_commits_only_for_the_last_standby_that_confirms_them() {
         strictQuorum();
         for (String upstream : List.of("a", "gone")) {
             standby(C, END, STREAMING + ", 'tags': {'replicatefrom': '%s'}".formatted(upstream));
@@ -994,7 +994,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aLostHostIsOneCauseAndHidesNoOther() {
+    void a_lost_host_is_one_cause_and_hides_no_other() {
         reports.remove(C);
         voters =
                 new StoreServers.Listing.Seen(
@@ -1033,7 +1033,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aFailoverTakesTheLeaseAndTheReplayOfItsWinner() {
+    void a_failover_takes_the_lease_and_the_replay_of_its_winner() {
         assertThat(failoverSeconds()).isEqualTo(30);
 
         replays(B, 100, 0);
@@ -1046,7 +1046,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void inStrictModeAFailoverAlsoTakesTheReplayOfTheOtherStandby() {
+    void in_strict_mode_a_failover_also_takes_the_replay_of_the_other_standby() {
         config.putAll(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
         view.sync(SyncState.of(A, List.of(C), 0));
         replays(B, 100, 90);
@@ -1058,7 +1058,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aCandidateThatWouldNotArchiveOrOfferTlsIsNamed() {
+    void a_candidate_that_would_not_archive_or_offer_tls_is_named() {
         primary(A, "'tamada': {'observed': {'archives': true, 'offers_tls': true}}");
         expect(State.HEALTHY);
 
@@ -1069,7 +1069,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aCandidateThatWouldRefuseWritesOrSortDifferentlyIsNamed() {
+    void a_candidate_that_would_refuse_writes_or_sort_differently_is_named() {
         primary(A, "'tamada': {'observed': {'read_only': [], 'libc_version': 'glibc 2.27'}}");
         String observed = STREAMING + ", 'tamada': {'observed': {%s}}";
         standby(
@@ -1088,7 +1088,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void noSafeFailoverIsPromisedToACandidateThatLacksALocale() {
+    void no_safe_failover_is_promised_to_a_candidate_that_lacks_a_locale() {
         config.put("synchronous_mode", true);
         view.sync(SyncState.of(A, List.of(C), 0));
         String alarms =
@@ -1111,9 +1111,9 @@ class ClusterHealthTest {
     }
 
     @Test
-    void aDistrustedStandbyDoesNotHideWhatTheDcsShows() {
-        reports.put(B, MemberReport.unreachable(HealthFacts.DISTRUSTED + B));
-        reports.put(C, MemberReport.unreachable(HealthFacts.DISTRUSTED + C));
+    void an_untrusted_standby_does_not_hide_what_the_dcs_shows() {
+        reports.put(B, MemberReport.unreachable(HealthFacts.UNTRUSTED_PREFIX + B));
+        reports.put(C, MemberReport.unreachable(HealthFacts.UNTRUSTED_PREFIX + C));
         voters = new StoreServers.Listing.Unknown("timed out");
         assertThat(ClusterHealth.of(facts(), voters).failover().obstacle()).contains("voters");
 

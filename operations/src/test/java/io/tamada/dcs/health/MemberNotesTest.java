@@ -34,7 +34,7 @@ class MemberNotesTest {
     }
 
     @Test
-    void aMemberWithWalThatIsNotArchivedYetIsNotHealthy() {
+    void a_member_with_wal_that_is_not_archived_yet_is_not_healthy() {
         HealthFacts facts = withNote("wal_not_archived", true);
         ClusterHealth health = ClusterHealth.of(facts);
 
@@ -49,12 +49,12 @@ class MemberNotesTest {
     }
 
     @Test
-    void aNoteAboutThePastLeavesTheMemberHealthy() {
+    void a_note_about_the_past_leaves_the_member_healthy() {
         assertThat(ClusterHealth.of(withNote("shutdown_blocked", true)).isHealthy("a")).isTrue();
     }
 
     @Test
-    void aLostMajorityIsNamedAtOnceAndDoesNotExcuseTheOutage() {
+    void a_lost_majority_is_named_at_once_and_does_not_excuse_the_outage() {
         assertThat(ClusterHealth.of(withNote("dcs_no_majority", false)).reasons())
                 .extracting(reason -> reason.alarm().code() + " " + reason.alarm().severity())
                 .contains("dcs_no_majority NOTE", "dcs_unreachable CRITICAL");

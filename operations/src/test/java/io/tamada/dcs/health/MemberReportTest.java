@@ -12,7 +12,7 @@ class MemberReportTest {
     }
 
     @Test
-    void anAgentHasRespondedAlthoughItsPostgresqlCannotStart() {
+    void an_agent_has_responded_although_its_postgresql_cannot_start() {
         String status =
                 """
                 {"state": "start failed", "role": "replica", "patroni": {"scope": "demo", "name": "b"}}
@@ -22,7 +22,7 @@ class MemberReportTest {
     }
 
     @Test
-    void aTimeoutOrAnotherServiceIsNoResponse() {
+    void a_timeout_or_another_service_is_no_response() {
         assertThat(responded(MemberReport.unreachable("request timed out"))).isFalse();
         assertThat(responded(MemberReport.parse("{\"error\": \"bad gateway\"}"))).isFalse();
     }

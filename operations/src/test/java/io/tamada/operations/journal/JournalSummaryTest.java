@@ -53,14 +53,14 @@ class JournalSummaryTest {
     }
 
     @Test
-    void anAgentRestartDoesNotHideTheBootstrap() {
+    void an_agent_restart_does_not_hide_the_bootstrap() {
         add(50, "pg0", Rule.LEASE_REGAINED, Rule.LEADS);
         assertThat(summary("pg0").since()).isEqualTo(START);
         assertThat(summary("pg0").reason()).isEqualTo("bootstrapped the cluster");
     }
 
     @Test
-    void aFailoverIsTracedToTheFirstStepDown() {
+    void a_failover_is_traced_to_the_first_step_down() {
         add(90, "pg0", Rule.HUNG, Rule.RELEASE_CRASHED);
         add(95, "pg2", Rule.LEAVE_STOPS);
         electPg1();
@@ -72,14 +72,14 @@ class JournalSummaryTest {
     }
 
     @Test
-    void theClockOfThePreviousLeaderMayBeAhead() {
+    void the_clock_of_the_previous_leader_may_be_ahead() {
         add(102, "pg0", Rule.HAND_OVER);
         electPg1();
         assertThat(summary("pg1").reason()).isEqualTo("switchover from pg0");
     }
 
     @Test
-    void aCancelledSwitchoverIsNotTheCause() {
+    void a_cancelled_switchover_is_not_the_cause() {
         add(20, "pg0", Rule.HAND_OVER, Rule.GO_ON_LEADING, Rule.LEADS);
         electPg1();
         assertThat(summary("pg1").reason())
@@ -87,7 +87,7 @@ class JournalSummaryTest {
     }
 
     @Test
-    void anAbandonedSwitchoverIsShownUntilAnotherMemberLeads() {
+    void an_abandoned_switchover_is_shown_until_another_member_leads() {
         assertThat(JournalSummary.abandoned(records)).isNull();
         add(20, "pg0", Rule.HAND_OVER, Rule.CLEAR_REQUEST, Rule.GO_ON_LEADING, Rule.LEADS);
         assertThat(JournalSummary.abandoned(records))
@@ -99,7 +99,7 @@ class JournalSummaryTest {
     }
 
     @Test
-    void aLeaderThatNobodyReplacedDidNotSwitchOver() {
+    void a_leader_that_nobody_replaced_did_not_switch_over() {
         add(20, "pg0", Rule.HAND_OVER);
         add(50, "pg0", Rule.WIN_RACE, Rule.PROMOTE, Rule.LEADS);
         assertThat(summary("pg0").reason())
@@ -107,7 +107,7 @@ class JournalSummaryTest {
     }
 
     @Test
-    void aSwitchoverToAMemberThatIsGoneIsNotTheCause() {
+    void a_switchover_to_a_member_that_is_gone_is_not_the_cause() {
         add(20, "pg0", Rule.HAND_OVER);
         add(25, "pg0", Rule.FOLLOWS);
         electPg1();
@@ -115,7 +115,7 @@ class JournalSummaryTest {
     }
 
     @Test
-    void aShutdownIsKnownWithoutTheJournalOfThePreviousLeader() {
+    void a_shutdown_is_known_without_the_journal_of_the_previous_leader() {
         records.removeIf(record -> record.member().equals("pg0"));
         List<String> because = List.of("pg0 was the leader and has shut down");
         records.add(
@@ -135,7 +135,7 @@ class JournalSummaryTest {
     }
 
     @Test
-    void aLeaderMayBePromotedAgainAfterACrash() {
+    void a_leader_may_be_promoted_again_after_a_crash() {
         electPg1();
         add(200, "pg1", Rule.START_TO_PROMOTE);
         add(201, "pg1", Rule.PROMOTE);
@@ -143,7 +143,7 @@ class JournalSummaryTest {
     }
 
     @Test
-    void aStandbyLeaderIsElectedAndLaterPromoted() {
+    void a_standby_leader_is_elected_and_later_promoted() {
         add(99, "pg0", Rule.HAND_OVER);
         add(100, "pg1", Rule.WIN_RACE, Rule.LEADS_STANDBY_CLUSTER);
         assertThat(summary("pg1").reason()).isEqualTo("switchover from pg0");
@@ -152,14 +152,14 @@ class JournalSummaryTest {
     }
 
     @Test
-    void withoutALeaderTheLastStepDownIsTheCause() {
+    void without_a_leader_the_last_step_down_is_the_cause() {
         assertThat(summary(null).reason()).isEmpty();
         add(90, "pg0", Rule.STOP_BEFORE_EDGE);
         assertThat(summary(null).reason()).isEqualTo("pg0 could not reach the DCS");
     }
 
     @Test
-    void anEarlierTermSaysNothingAboutTheCurrentOne() {
+    void an_earlier_term_says_nothing_about_the_current_one() {
         add(50, "pg0", Rule.FOLLOWS);
         add(90, "pg0", Rule.LEADS);
         assertThat(summary("pg0").since()).isNull();

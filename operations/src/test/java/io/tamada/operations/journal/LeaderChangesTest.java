@@ -81,12 +81,12 @@ class LeaderChangesTest {
     }
 
     @Test
-    void aBootstrapIsNoChange() {
+    void a_bootstrap_is_no_change() {
         assertThat(changes()).isEmpty();
     }
 
     @Test
-    void eitherJournalExplainsASwitchover() {
+    void either_journal_explains_a_switchover() {
         switchToPg2();
         published(101, "pg2");
         assertThat(changes()).containsExactly("switchover pg1>pg2");
@@ -96,7 +96,7 @@ class LeaderChangesTest {
     }
 
     @Test
-    void aTermThatTheHistoryLacksIsShown() {
+    void a_term_that_the_history_lacks_is_shown() {
         switchToPg2();
         add(101, "pg2", Rule.LEAVE_STOPS);
         add(102, "pg3", Map.of("former_leader", "pg2", "cause", "shutdown"), Rule.WIN_RACE);
@@ -107,7 +107,7 @@ class LeaderChangesTest {
     }
 
     @Test
-    void aLeaderThatDidNotPublishItsNameIsNamedByItsSuccessor() {
+    void a_leader_that_did_not_publish_its_name_is_named_by_its_successor() {
         switchToPg2();
         add(130, "pg3", Map.of("former_leader", "pg2"), Rule.WIN_RACE);
         add(130, "pg3", Rule.PROMOTE, Rule.CLEAR_WON_REQUEST, Rule.LEADS);
@@ -120,7 +120,7 @@ class LeaderChangesTest {
     }
 
     @Test
-    void aLeaderWithoutAJournalDoesNotInheritTheCauseOfItsPredecessor() {
+    void a_leader_without_a_journal_does_not_inherit_the_cause_of_its_predecessor() {
         add(99, "pg1", Rule.HAND_OVER);
         published(101, "patroni");
         add(130, "pg3", Rule.WIN_RACE, Rule.PROMOTE, Rule.LEADS);
@@ -129,7 +129,7 @@ class LeaderChangesTest {
     }
 
     @Test
-    void aQuickReturnDoesNotChangeTheEarlierStory() {
+    void a_leader_that_returns_quickly_does_not_alter_the_earlier_change() {
         switchToPg2();
         published(100, "pg2");
         add(101, "pg1", Rule.FOLLOWS);
@@ -141,7 +141,7 @@ class LeaderChangesTest {
     }
 
     @Test
-    void aStandbyLeaderChangesWithoutATimeline() {
+    void a_standby_leader_changes_without_a_timeline() {
         add(99, "pg1", Rule.HAND_OVER);
         add(100, "pg3", Rule.WIN_RACE, Rule.FOLLOWS_STANDBY_LEADER);
         add(100, "pg2", Rule.WIN_RACE, Rule.LEADS_STANDBY_CLUSTER);

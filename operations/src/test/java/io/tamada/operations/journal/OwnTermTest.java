@@ -37,7 +37,7 @@ class OwnTermTest {
     }
 
     @Test
-    void aLeaderReportsHowItTookOver() {
+    void a_leader_reports_how_it_took_over() {
         assertThat(term(Rule.FOLLOWS, Rule.WIN_RACE, Rule.PROMOTE, Rule.LEADS))
                 .isEqualTo(
                         Map.of(
@@ -48,7 +48,7 @@ class OwnTermTest {
     }
 
     @Test
-    void aFormerLeaderHasRejoinedOnlyIfItStillHadItsData() {
+    void a_former_leader_has_rejoined_only_if_it_still_had_its_data() {
         assertThat(term(Rule.LEADS, Rule.REWIND, Rule.FOLLOWS)).containsOnlyKeys("rejoined");
         assertThat(term(Rule.LEADS, Rule.CLONE, Rule.FOLLOWS)).isEmpty();
         assertThat(term(Rule.CLONE, Rule.FOLLOWS)).isEmpty();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class MemberObservationsTest {
 
     @Test
-    void everyFieldKeepsItsNameAndForm() {
+    void every_field_keeps_its_name_and_form() {
         String text =
                 """
                 {"access_version":"7","archives":true,"asynchronous_commit":[],\
@@ -28,7 +28,7 @@ class MemberObservationsTest {
     }
 
     @Test
-    void anInvalidOrUnknownFieldIsNoEvidence() {
+    void an_invalid_or_unknown_field_is_no_evidence() {
         assertThat(
                         MemberObservations.parse(
                                 Map.of(

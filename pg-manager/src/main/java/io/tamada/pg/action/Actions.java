@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 public final class Actions {
 
     private static final System.Logger LOG = System.getLogger(Actions.class.getName());
-    private static final int NAMED_MAX = 20;
+    private static final int LISTED_MAX = 20;
 
     private final BooleanSupplier paused;
     private final List<Consumer<ServerAction>> journals = new CopyOnWriteArrayList<>();
@@ -47,18 +47,18 @@ public final class Actions {
         if (!affected.isEmpty()) {
             report(
                     new ServerAction(
-                            action.id(), action.text() + ": " + named(affected), why, null));
+                            action.id(), action.text() + ": " + abbreviatedList(affected), why, null));
         }
         return affected;
     }
 
-    private static String named(List<String> all) {
-        return all.size() <= NAMED_MAX
+    private static String abbreviatedList(List<String> all) {
+        return all.size() <= LISTED_MAX
                 ? String.join(", ", all)
                 : "%s and %d more"
                         .formatted(
-                                String.join(", ", all.subList(0, NAMED_MAX)),
-                                all.size() - NAMED_MAX);
+                                String.join(", ", all.subList(0, LISTED_MAX)),
+                                all.size() - LISTED_MAX);
     }
 
     private void report(ServerAction done) {

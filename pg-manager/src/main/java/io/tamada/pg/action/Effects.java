@@ -23,7 +23,7 @@ public final class Effects {
 
     /// @param condition selects rows of `pg_replication_slots`
     public static Effect<SQLException> dropSlots(Session session, String condition) {
-        return each(
+        return callForEachRow(
                 session,
                 "pg_drop_replication_slot(it) IS NOT NULL",
                 "SELECT slot_name FROM pg_replication_slots WHERE " + condition);
@@ -31,17 +31,17 @@ public final class Effects {
 
     /// @param pids a query for the PIDs of sessions or WAL senders
     public static Effect<SQLException> terminate(Session session, String pids) {
-        return each(session, "pg_terminate_backend(it)", pids);
+        return callForEachRow(session, "pg_terminate_backend(it)", pids);
     }
 
     /// @param pids a query for the PIDs of sessions
     public static Effect<SQLException> cancel(Session session, String pids) {
-        return each(session, "pg_cancel_backend(it)", pids);
+        return callForEachRow(session, "pg_cancel_backend(it)", pids);
     }
 
     /// Calls a function on each row of a query. The call is not part of the query's `WHERE` clause,
     /// because the planner could evaluate it before the other conditions.
-    private static Effect<SQLException> each(Session session, String call, String query) {
+    private static Effect<SQLException> callForEachRow(Session session, String call, String query) {
         return () -> {
             String affected =
                     session.one(

@@ -38,10 +38,10 @@ public final class Archive implements AutoCloseable {
     private final ArchiveCommands commands;
     private final ArchivedHistory history;
     private final UnmarkedSegments unmarked;
-    private final Delivery delivery;
-    private final ArchiveCheck check;
-    private final ArchiveSupply supply;
-    private final ArchiveRequests requests;
+    private final BacklogArchiver delivery;
+    private final ArchiveGapCheck check;
+    private final ArchiveStallCheck supply;
+    private final RestoreCommandWatch requests;
     private final RestoreScript script;
     private final IncompleteSegments incomplete;
     private final Job marking;
@@ -53,7 +53,7 @@ public final class Archive implements AutoCloseable {
 
     /// A task that removes the contents of the WAL directory.
     @FunctionalInterface
-    public interface Replacement {
+    public interface WalReplacingTask {
         TaskResult run() throws InterruptedException;
     }
 
@@ -70,11 +70,11 @@ public final class Archive implements AutoCloseable {
         commands = new ArchiveCommands(instance, runner, null);
         history = new ArchivedHistory(background, instance, commands);
         unmarked = new UnmarkedSegments(instance, commands);
-        delivery = new Delivery(background, instance, commands, actions);
-        check = new ArchiveCheck(background, instance, commands);
-        supply = new ArchiveSupply(background, instance.data(), commands);
+        delivery = new BacklogArchiver(background, instance, commands, actions);
+        check = new ArchiveGapCheck(background, instance, commands);
+        supply = new ArchiveStallCheck(background, instance.data(), commands);
         script = new RestoreScript(instance.data(), instance.postmaster(), actions);
-        requests = new ArchiveRequests(background, instance, script, commands, logins, role);
+        requests = new RestoreCommandWatch(background, instance, script, commands, logins, role);
         incomplete = new IncompleteSegments(instance.data());
     }
 
@@ -82,11 +82,11 @@ public final class Archive implements AutoCloseable {
 
     /// Starts the background checks of the archive that are due.
     ///
-    /// @param asked the state that the server itself has reported
+    /// @param reported the state that the server itself has reported
     /// @param seen the same state, completed from the server's files
     public void startChecks(
-            LocalPostgres asked, LocalPostgres seen, @Nullable TimelineHistory own) {
-        supply.update(asked);
+            LocalPostgres reported, LocalPostgres seen, @Nullable TimelineHistory own) {
+        supply.update(reported);
         history.update(seen);
         check.update(seen, own, instance.clusterSettings());
     }
@@ -119,7 +119,7 @@ public final class Archive implements AutoCloseable {
 
     /// Records which WAL files the server left unarchived when it was a primary.
     public void beforeStandbyStart() throws IOException, InterruptedException {
-        delivery.record();
+        delivery.recordBacklog();
     }
 
     /// Whether a standby must keep its WAL, because some of it is not archived yet.
@@ -128,8 +128,8 @@ public final class Archive implements AutoCloseable {
     }
 
     /// Returns the parameter setting that prevents a server from removing any WAL.
-    public static Map<String, String> retention(PgVersion version) {
-        return Backlog.retention(version);
+    public static Map<String, String> keepAllWalSetting(PgVersion version) {
+        return Backlog.keepAllWalSetting(version);
     }
 
     public void launched(OsProcess postmaster) {
@@ -137,8 +137,8 @@ public final class Archive implements AutoCloseable {
     }
 
     /// Called when the standby has a new upstream.
-    public void follows() {
-        requests.follows();
+    public void upstreamChanged() {
+        requests.upstreamChanged();
     }
 
     public void expect(ArchiveNeed next) {
@@ -192,26 +192,26 @@ public final class Archive implements AutoCloseable {
     }
 
     /// Runs a task while background archiving is suspended.
-    public TaskResult excluding(Replacement task) throws InterruptedException {
-        return delivery.excluding(task);
+    public TaskResult withDeliverySuspended(WalReplacingTask task) throws InterruptedException {
+        return delivery.withDeliverySuspended(task);
     }
 
     /// Saves the unarchived WAL of the stopped server outside the WAL directory. Call it within
-    /// [#excluding].
+    /// [#withDeliverySuspended].
     ///
     /// @param ofCluster false if the data may belong to another cluster
     /// @param source the history that the data will follow; null if it is unknown
     /// @return empty if the WAL may be removed, otherwise the reason and its remedy
-    public Optional<Finding> rescue(boolean ofCluster, @Nullable SourceHistory source)
+    public Optional<Finding> saveUnarchivedWal(boolean ofCluster, @Nullable SourceHistory source)
             throws InterruptedException {
-        return delivery.rescue(ofCluster, source);
+        return delivery.saveUnarchivedWal(ofCluster, source);
     }
 
     /// Counts the files in the spool, beside the data directory, that a restore of the cluster's
     /// history needs.
-    public static int missedInSpool(DataDirectory data, ControlFile control)
+    public static int countNeededInSpool(DataDirectory data, ControlFile control)
             throws IOException, InterruptedException {
-        return Delivery.missedInSpool(data, control);
+        return BacklogArchiver.countNeededInSpool(data, control);
     }
 
     /// Archives the remaining WAL when the agent stops. It also works after [#close].
@@ -232,8 +232,8 @@ public final class Archive implements AutoCloseable {
     }
 
     /// Returns the command that restores a segment into the WAL directory.
-    public Command restoring(String restoreCommand, String segment) {
-        return commands.restoring(restoreCommand, segment);
+    public Command segmentRestoreCommand(String restoreCommand, String segment) {
+        return commands.segmentRestoreCommand(restoreCommand, segment);
     }
 
     /// Restores a file to a scratch directory. A command that leaves no file has failed.

@@ -70,7 +70,7 @@ final class ArchiveCommands {
                     ? Optional.empty()
                     : Optional.of(notArchived("the agent cannot run archive_library"));
         }
-        ControlFile.Read control = controlFile.readAll(Binaries.QUICK);
+        ControlFile.ControlFileContent control = controlFile.readAll(Binaries.SHORT_TIMEOUT);
         String segment =
                 control == null ? null : control.values().get("Latest checkpoint's REDO WAL file");
         if (control == null || segment == null || control.control().shutdown() == null) {
@@ -102,7 +102,7 @@ final class ArchiveCommands {
     }
 
     /// Whether the server's own archiver also runs in a standby.
-    boolean isAlways() throws IOException, InterruptedException {
+    boolean isArchiveModeAlways() throws IOException, InterruptedException {
         return instance.programs()
                 .configured(instance.files().conf(), "archive_mode")
                 .equals("always");
@@ -141,7 +141,7 @@ final class ArchiveCommands {
     }
 
     /// Whether the queue is the WAL directory, so that its files can be archived in place.
-    boolean reaches(WalQueue queue) {
+    boolean canArchiveInPlace(WalQueue queue) {
         return queue.directory().equals(data.walDirectory());
     }
 
@@ -150,11 +150,11 @@ final class ArchiveCommands {
     /// pgBackRest's `archive-async` is left on. A synchronous push takes no lock, and would write
     /// the same temporary file as a worker that the server has left running.
     @Nullable String archiveAlone(String command, Path file) throws InterruptedException {
-        try (Outbox outbox = new Outbox(data, file)) {
-            return wouldTakeAnother(command, file)
+        try (StagingDirectory outbox = new StagingDirectory(data, file)) {
+            return wouldArchiveWrongFile(command, file)
                     ? "archive_command has no %%p, and would archive another %s than the one that was kept for it"
                             .formatted(file.getFileName())
-                    : archive(command, outbox.fill());
+                    : archive(command, outbox.stage());
         } catch (IOException e) {
             return "could not prepare %s for archive_command: %s"
                     .formatted(file.getFileName(), Errors.text(e));
@@ -163,7 +163,7 @@ final class ArchiveCommands {
 
     /// Whether the command would archive a different file of the same name. A command with `%f` but
     /// no `%p` reads the WAL directory, where a rewind or a clone may have replaced the file.
-    private boolean wouldTakeAnother(String command, Path file) throws IOException {
+    private boolean wouldArchiveWrongFile(String command, Path file) throws IOException {
         Path local = data.walDirectory().resolve(String.valueOf(file.getFileName()));
         return command.contains("%f")
                 && !command.contains("%p")
@@ -208,16 +208,16 @@ final class ArchiveCommands {
     }
 
     /// Returns the command that restores a segment into the WAL directory.
-    Command restoring(String command, String name) {
+    Command segmentRestoreCommand(String command, String name) {
         return ServerShell.command(data, command, name, data.walDirectory().resolve(name), log());
     }
 
     /// Whether this `restore_command` returns a file.
-    boolean has(String command, String name) throws IOException, InterruptedException {
-        return ask(command, name).succeeded();
+    boolean canRestore(String command, String name) throws IOException, InterruptedException {
+        return lookUp(command, name).succeeded();
     }
 
-    CommandResult ask(String command, String name) throws IOException, InterruptedException {
+    CommandResult lookUp(String command, String name) throws IOException, InterruptedException {
         return tryRestore(data, command, name, instance.settings().startTimeout);
     }
 
@@ -250,7 +250,7 @@ final class ArchiveCommands {
 
     /// Expands the placeholders of a command: `%p` is the path, `%f` the file name, `%r` the oldest
     /// possible WAL file, and `%%` a percent sign.
-    static String fill(String command, String wal, String path) {
+    static String expandPlaceholders(String command, String wal, String path) {
         StringBuilder line = new StringBuilder();
         Matcher m = PLACEHOLDER.matcher(command);
         while (m.find()) {

@@ -5,7 +5,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.port.ArchiveNeed;
-import io.tamada.pg.archive.RequestLimit.Need;
+import io.tamada.pg.archive.RestoreTimeout.Need;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.format.WalSegment;
 import java.time.Duration;
@@ -26,9 +26,9 @@ public final class ArchivePlan {
     private static final Duration QUICK_POLL = Duration.ofMillis(10);
 
     /// The minimum and maximum time that a promotion waits for an archive that returns no WAL.
-    static final Duration SHORT = Duration.ofSeconds(1);
+    static final Duration PROMOTION_WAIT_MIN = Duration.ofSeconds(1);
 
-    static final Duration LONG = Duration.ofSeconds(10);
+    static final Duration PROMOTION_WAIT_MAX = Duration.ofSeconds(10);
 
     /// The number of requests that may pass without progress in replay. A standby that finds a new
     /// timeline requests its history file several times, and then a segment on each timeline.
@@ -65,15 +65,15 @@ public final class ArchivePlan {
     /// @param upstreamIsAlive whether the upstream has just accepted a connection; matters only
     ///     while the cluster is paused
     /// @param isBackup whether recovery has yet to reach the end of a base backup or rewind
-    /// @param isToldToPromote whether the agent or anybody else has requested a promotion
+    /// @param isPromotionRequested whether the agent or anybody else has requested a promotion
     public record Standby(
             boolean paused,
             boolean hasUpstream,
             boolean upstreamIsAlive,
             boolean isBackup,
-            boolean isToldToPromote) {}
+            boolean isPromotionRequested) {}
 
-    private final RequestLimit limit = new RequestLimit();
+    private final RestoreTimeout limit = new RestoreTimeout();
     private boolean watched;
     private boolean replaysOwnWal = true;
     private boolean hasBacklog;
@@ -94,7 +94,7 @@ public final class ArchivePlan {
                 return false;
             }
             case LocalPostgres.Standby s -> {
-                replaysOwnWal = s.isReplayingOwn();
+                replaysOwnWal = s.isReplayingLocalWal();
                 hasBacklog = s.replayed().isBefore(s.received());
             }
             case LocalPostgres.Starting s when s.standby() -> replaysOwnWal = true;
@@ -108,11 +108,11 @@ public final class ArchivePlan {
 
     public synchronized void launched() {
         replaysOwnWal = true;
-        follows();
+        upstreamChanged();
     }
 
     /// Called when the standby has a new upstream.
-    public synchronized void follows() {
+    public synchronized void upstreamChanged() {
         watched = true;
         resetLimit();
     }
@@ -123,14 +123,14 @@ public final class ArchivePlan {
     }
 
     /// Whether the agent should try to connect to the upstream while a request runs.
-    public synchronized boolean triesUpstream(boolean paused) {
+    public synchronized boolean shouldProbeUpstream(boolean paused) {
         return paused || limit.hasGrown();
     }
 
     /// Records an attempt to connect to the upstream. The timeout for requests grows while the
     /// upstream is down, so it is reset when the upstream returns. It is not reset for an upstream
     /// that stays up, because that may lack WAL that a slow archive has.
-    public synchronized void upstreamTried(boolean accepted) {
+    public synchronized void upstreamProbed(boolean accepted) {
         if (accepted && upstreamWasDown) {
             resetLimit();
         }
@@ -139,14 +139,14 @@ public final class ArchivePlan {
 
     /// Whether requests must be watched, because a slow one could keep the standby from making
     /// progress in another way.
-    public synchronized boolean watches(boolean hasUpstream, long nowNanos) {
+    public synchronized boolean shouldWatch(boolean hasUpstream, long nowNanos) {
         return watched
                 && (replaysOwnWal || hasBacklog || hasUpstream || limit.hasMissedHistory(nowNanos));
     }
 
     /// Returns the time until the next check for a running request.
     public synchronized Duration interval(long nowNanos) {
-        return limit.isImpatient(nowNanos) ? QUICK_POLL : POLL;
+        return limit.mayGiveUpAtOnce(nowNanos) ? QUICK_POLL : POLL;
     }
 
     /// Decides whether to cancel a request. Called repeatedly while it runs.
@@ -163,7 +163,7 @@ public final class ArchivePlan {
         if (request.hasCopy()) {
             return Need.HAS_FILE;
         }
-        if (promotion != null || standby.isToldToPromote() || request.isIndispensable()) {
+        if (promotion != null || standby.isPromotionRequested() || request.isIndispensable()) {
             return Need.NEEDS_ANSWER;
         }
         if (standby.hasUpstream()) {
@@ -206,22 +206,22 @@ public final class ArchivePlan {
         }
 
         public Duration limit() {
-            Duration usual = Collections.min(List.of(latency.multipliedBy(2), LONG));
-            return need == ArchiveNeed.NONE ? Collections.max(List.of(SHORT, usual)) : LONG;
+            Duration usual = Collections.min(List.of(latency.multipliedBy(2), PROMOTION_WAIT_MAX));
+            return need == ArchiveNeed.NONE ? Collections.max(List.of(PROMOTION_WAIT_MIN, usual)) : PROMOTION_WAIT_MAX;
         }
 
         /// Whether the standby may still get needed WAL from the archive. Called repeatedly before
         /// the promotion is requested. Returns false once replay has not advanced for the duration
         /// of one round of requests.
         public boolean mayDeliver(Lsn position, long nowNanos) {
-            replays(position, nowNanos);
+            recordReplay(position, nowNanos);
             return need != ArchiveNeed.NONE
                     && nowNanos - advancedNanos
                             < latency.multipliedBy(REQUESTS_PER_ROUND).plus(RETRY).toNanos();
         }
 
         /// Called just before the promotion is requested.
-        public void ordered(Lsn position, long nowNanos) {
+        public void promotionRequested(Lsn position, long nowNanos) {
             replayed = position;
             advancedNanos = nowNanos;
         }
@@ -245,12 +245,12 @@ public final class ArchivePlan {
             if (givenUp) {
                 return new Step.GiveUp(why, false);
             }
-            replays(position, nowNanos);
+            recordReplay(position, nowNanos);
             givenUp = isOverdue(nowNanos);
             return givenUp ? new Step.PromoteWithout(why) : new Step.Wait();
         }
 
-        private void replays(Lsn position, long nowNanos) {
+        private void recordReplay(Lsn position, long nowNanos) {
             if (!position.equals(replayed)) {
                 replayed = position;
                 advancedNanos = nowNanos;
@@ -261,19 +261,19 @@ public final class ArchivePlan {
     // Files that a member left unarchived at a change of roles.
 
     /// What to do with a file that was left unarchived at a change of roles.
-    public sealed interface Fate {
-        record Deliver() implements Fate {}
+    public sealed interface FileDisposition {
+        record Deliver() implements FileDisposition {}
 
-        record Keep() implements Fate {}
+        record Keep() implements FileDisposition {}
 
-        record Discard() implements Fate {}
+        record Discard() implements FileDisposition {}
 
         /// The decision depends on whether the archive has the named file.
-        record Ask(String name) implements Fate {}
+        record Ask(String name) implements FileDisposition {}
     }
 
-    /// Whether the archive has the file that a [Fate.Ask] names.
-    public enum Answer {
+    /// Whether the archive has the file that a [FileDisposition.Ask] names.
+    public enum ArchiveLookup {
         NOT_ASKED,
         ARCHIVED,
         MISSING,
@@ -285,7 +285,7 @@ public final class ArchivePlan {
     /// @param timeline the timeline of the member's server; 0 if it is unknown
     /// @param segmentSize 0 if it is unknown
     /// @param handedOver whether the member has ended that timeline for a switchover
-    public record Course(
+    public record ClusterTimelines(
             int timeline, TimelineHistory history, long segmentSize, boolean handedOver) {}
 
     /// Decides what to do with an unarchived file. It is archived only after its timeline has
@@ -298,43 +298,43 @@ public final class ArchivePlan {
     ///
     /// @param isPlaceholder whether the file is a placeholder for the history file of a skipped
     ///     timeline number
-    public static Fate fate(String name, boolean isPlaceholder, Course course, Answer answer) {
+    public static FileDisposition disposition(String name, boolean isPlaceholder, ClusterTimelines timelines, ArchiveLookup answer) {
         int timeline = WalQueue.timeline(name);
         boolean ended =
-                timeline < course.timeline()
-                        || (timeline == course.timeline() && course.handedOver());
-        Fate whenDue = ended ? new Fate.Deliver() : new Fate.Keep();
+                timeline < timelines.timeline()
+                        || (timeline == timelines.timeline() && timelines.handedOver());
+        FileDisposition whenDue = ended ? new FileDisposition.Deliver() : new FileDisposition.Keep();
         if (isPlaceholder) {
             return switch (answer) {
-                case NOT_ASKED -> new Fate.Ask(name);
-                case ARCHIVED -> new Fate.Discard();
+                case NOT_ASKED -> new FileDisposition.Ask(name);
+                case ARCHIVED -> new FileDisposition.Discard();
                 case MISSING -> whenDue;
-                case TIMED_OUT -> new Fate.Keep();
+                case TIMED_OUT -> new FileDisposition.Keep();
             };
         }
-        String replacement = replacement(name, course);
+        String replacement = replacement(name, timelines);
         if (replacement == null) {
             return whenDue;
         }
         return switch (answer) {
-            case NOT_ASKED -> new Fate.Ask(replacement);
+            case NOT_ASKED -> new FileDisposition.Ask(replacement);
             case ARCHIVED -> whenDue;
-            case MISSING, TIMED_OUT -> new Fate.Keep();
+            case MISSING, TIMED_OUT -> new FileDisposition.Keep();
         };
     }
 
     /// Returns the name of the segment in which the cluster's history forks off this file's
     /// timeline; null if the file has no WAL after the fork point.
-    static @Nullable String replacement(String name, Course course) {
-        long size = course.segmentSize();
+    static @Nullable String replacement(String name, ClusterTimelines timelines) {
+        long size = timelines.segmentSize();
         WalSegment segment = size == 0 ? null : WalSegment.parse(name, size);
-        TimelineHistory history = course.history().effective();
+        TimelineHistory history = timelines.history().effective();
         for (TimelineHistory.Switch fork : history.switches()) {
             if (segment != null
                     && fork.parent().equals(segment.timeline())
                     && segment.end().isAfter(fork.at())) {
                 return WalSegment.name(
-                        history, Timeline.of(course.timeline()), fork.at().value() / size, size);
+                        history, Timeline.of(timelines.timeline()), fork.at().value() / size, size);
             }
         }
         return null;

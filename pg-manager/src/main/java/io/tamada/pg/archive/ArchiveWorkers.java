@@ -54,7 +54,7 @@ final class ArchiveWorkers {
     }
 
     /// Whether a worker reads this WAL directory. Its argument is either the directory itself or an
-    /// [Outbox] in it, which may have been deleted.
+    /// [StagingDirectory] in it, which may have been deleted.
     private static boolean reads(OsProcess worker, FileId wal) {
         return worker.arguments().stream()
                 .filter(argument -> argument.startsWith("/"))

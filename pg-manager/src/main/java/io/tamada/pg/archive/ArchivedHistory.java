@@ -33,14 +33,14 @@ final class ArchivedHistory {
     private final Job job;
 
     /// The standby's timeline; 0 if it is unknown.
-    private volatile int own;
+    private volatile int standbyTimeline;
 
     private volatile Result last = new Result(0, Duration.ZERO);
 
-    /// @param taken the highest timeline that the archive is known to have; 0 if none is later than
+    /// @param highestUsed the highest timeline that the archive is known to have; 0 if none is later than
     ///     the standby's
     /// @param latency the archive's last response time; zero if it did not respond
-    private record Result(int taken, Duration latency) {}
+    private record Result(int highestUsed, Duration latency) {}
 
     ArchivedHistory(Background background, PgInstance instance, ArchiveCommands commands) {
         this.instance = instance;
@@ -54,27 +54,27 @@ final class ArchivedHistory {
     void update(LocalPostgres seen) {
         Timeline timeline = seen.timeline();
         if (seen instanceof LocalPostgres.Standby && timeline != null) {
-            own = timeline.value();
-            job.poll(INTERVAL, this::askForTaken);
+            standbyTimeline = timeline.value();
+            job.poll(INTERVAL, this::findUsedTimelines);
         }
     }
 
     /// Starts a new lookup now. Returns immediately.
     void refresh() {
-        if (own > 0) {
-            job.request(this::askForTaken);
+        if (standbyTimeline > 0) {
+            job.request(this::findUsedTimelines);
         }
     }
 
-    private void askForTaken() throws IOException, InterruptedException {
+    private void findUsedTimelines() throws IOException, InterruptedException {
         String command = commands.restoreCommand();
-        for (int next = local.newest(own) + 1; !command.isBlank(); next++) {
+        for (int next = local.newest(standbyTimeline) + 1; !command.isBlank(); next++) {
             long asked = instance.time().nanos();
             CommandResult answer =
                     ArchiveCommands.tryRestore(
-                            instance.data(), command, HistoryFiles.name(next), ArchivePlan.LONG);
+                            instance.data(), command, HistoryFiles.name(next), ArchivePlan.PROMOTION_WAIT_MAX);
             Duration latency = Duration.ofNanos(instance.time().nanos() - asked);
-            int taken = last.taken();
+            int taken = last.highestUsed();
             if (!answer.succeeded()) {
                 last =
                         answer.isInconclusive()
@@ -92,8 +92,8 @@ final class ArchivedHistory {
     }
 
     /// Makes the next promotion skip the timeline numbers that the archive is known to have.
-    void passOverTaken() throws IOException {
-        for (int number = own + 1; own > 0 && number <= last.taken(); number++) {
+    void skipUsedTimelines() throws IOException {
+        for (int number = standbyTimeline + 1; standbyTimeline > 0 && number <= last.highestUsed(); number++) {
             if (!local.exists(number)) {
                 local.writePlaceholder(number);
             }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 final class Backlog {
 
     /// A value for `wal_keep_size` or `wal_keep_segments` that exceeds the WAL of any server.
-    private static final String EVERYTHING = "2000000";
+    private static final String KEEP_ALL_WAL = "2000000";
 
     private final DataDirectory data;
     private final MemberName member;
@@ -45,8 +45,8 @@ final class Backlog {
     }
 
     /// Returns the parameter setting that prevents a server from removing any WAL.
-    static Map<String, String> retention(PgVersion version) {
-        return Map.of(version.atLeast(130_000) ? "wal_keep_size" : "wal_keep_segments", EVERYTHING);
+    static Map<String, String> keepAllWalSetting(PgVersion version) {
+        return Map.of(version.atLeast(130_000) ? "wal_keep_size" : "wal_keep_segments", KEEP_ALL_WAL);
     }
 
     Path file() {

@@ -2,9 +2,9 @@ package io.tamada.pg.archive;
 
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
-import io.tamada.pg.archive.ArchivePlan.Answer;
-import io.tamada.pg.archive.ArchivePlan.Course;
-import io.tamada.pg.archive.ArchivePlan.Fate;
+import io.tamada.pg.archive.ArchivePlan.ArchiveLookup;
+import io.tamada.pg.archive.ArchivePlan.ClusterTimelines;
+import io.tamada.pg.archive.ArchivePlan.FileDisposition;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.os.CommandResult;
@@ -27,35 +27,35 @@ final class DeliveryRound {
     private static final int FAILURES_MAX = 3;
 
     /// Removes a file from its queue after it has been archived or discarded.
-    interface Receipt {
-        void settle(String name) throws IOException;
+    interface QueueRemoval {
+        void remove(String name) throws IOException;
     }
 
     /// Finds out whether the archive has a file.
-    interface Inquiry {
-        Answer ask(String name) throws IOException, InterruptedException;
+    interface ArchiveQuery {
+        ArchiveLookup ask(String name) throws IOException, InterruptedException;
     }
 
     private final ArchiveCommands commands;
-    private final Course course;
-    private final Inquiry inquiry;
-    private final BooleanSupplier ends;
-    private final Map<String, Answer> answers = new HashMap<>();
+    private final ClusterTimelines timelines;
+    private final ArchiveQuery archiveQuery;
+    private final BooleanSupplier shouldStop;
+    private final Map<String, ArchiveLookup> answers = new HashMap<>();
     private @Nullable String error;
 
-    /// @param ends whether to end the round early; checked between files, so it does not stop a
+    /// @param shouldStop whether to end the round early; checked between files, so it does not stop a
     ///     running command
-    DeliveryRound(ArchiveCommands commands, Course course, Inquiry inquiry, BooleanSupplier ends) {
+    DeliveryRound(ArchiveCommands commands, ClusterTimelines timelines, ArchiveQuery archiveQuery, BooleanSupplier shouldStop) {
         this.commands = commands;
-        this.course = course;
-        this.inquiry = inquiry;
-        this.ends = ends;
+        this.timelines = timelines;
+        this.archiveQuery = archiveQuery;
+        this.shouldStop = shouldStop;
     }
 
     /// Returns the cluster's history according to the local history file of a timeline.
-    static Course course(DataDirectory data, int timeline, boolean handedOver) {
+    static ClusterTimelines timelines(DataDirectory data, int timeline, boolean handedOver) {
         TimelineHistory history = timeline == 0 ? null : data.history(Timeline.of(timeline));
-        return new Course(
+        return new ClusterTimelines(
                 timeline,
                 history == null ? TimelineHistory.EMPTY : history,
                 data.segmentSize(),
@@ -64,27 +64,27 @@ final class DeliveryRound {
 
     /// Returns a lookup that runs `restore_command`. Without one, a segment is assumed to be
     /// archived once this server has removed it.
-    static Inquiry inquiry(DataDirectory data, ArchiveCommands commands, String restoreCommand) {
+    static ArchiveQuery archiveQuery(DataDirectory data, ArchiveCommands commands, String restoreCommand) {
         return name -> {
             if (restoreCommand.isBlank()) {
                 return WalQueue.isHistory(name) || isLocal(data, name)
-                        ? Answer.MISSING
-                        : Answer.ARCHIVED;
+                        ? ArchiveLookup.MISSING
+                        : ArchiveLookup.ARCHIVED;
             }
-            CommandResult result = commands.ask(restoreCommand, name);
+            CommandResult result = commands.lookUp(restoreCommand, name);
             if (result.exitCode() == CommandResult.TIMED_OUT) {
-                return Answer.TIMED_OUT;
+                return ArchiveLookup.TIMED_OUT;
             }
-            return result.succeeded() ? Answer.ARCHIVED : Answer.MISSING;
+            return result.succeeded() ? ArchiveLookup.ARCHIVED : ArchiveLookup.MISSING;
         };
     }
 
     /// Returns those of the files that a restore of the cluster's history needs. A file is left out
     /// if it is only held back until a segment that the cluster still uses is archived.
-    static List<String> missed(DataDirectory data, Course course, List<String> waiting) {
+    static List<String> neededForRestore(DataDirectory data, ClusterTimelines timelines, List<String> waiting) {
         return waiting.stream()
                 .filter(name -> {
-                    String replacement = ArchivePlan.replacement(name, course);
+                    String replacement = ArchivePlan.replacement(name, timelines);
                     return replacement == null || !isLocal(data, replacement);
                 })
                 .toList();
@@ -99,26 +99,26 @@ final class DeliveryRound {
         return error;
     }
 
-    void deliver(WalQueue queue, List<String> names, Receipt receipt)
+    void deliver(WalQueue queue, List<String> names, QueueRemoval removal)
             throws IOException, InterruptedException {
         String command = null;
         int failures = 0;
-        boolean inPlace = commands.reaches(queue) && areAllDue(queue, names);
+        boolean inPlace = commands.canArchiveInPlace(queue) && areAllDue(queue, names);
         for (String name : names) {
-            if (failures == FAILURES_MAX || ends.getAsBoolean()) {
+            if (failures == FAILURES_MAX || shouldStop.getAsBoolean()) {
                 return;
             }
-            Fate fate = fate(queue, name);
-            if (fate instanceof Fate.Discard) {
-                receipt.settle(name);
-            } else if (fate instanceof Fate.Deliver && !ends.getAsBoolean()) {
+            FileDisposition disposition = disposition(queue, name);
+            if (disposition instanceof FileDisposition.Discard) {
+                removal.remove(name);
+            } else if (disposition instanceof FileDisposition.Deliver && !shouldStop.getAsBoolean()) {
                 command = command == null ? commands.command() : command;
                 String failure =
                         inPlace
                                 ? commands.archive(command, queue.file(name))
                                 : commands.archiveAlone(command, queue.file(name));
                 if (failure == null) {
-                    receipt.settle(name);
+                    removal.remove(name);
                 } else {
                     error = error == null ? failure : error;
                     failures += WalQueue.isHistory(name) ? 0 : 1;
@@ -131,8 +131,8 @@ final class DeliveryRound {
     /// archives other ready files in advance.
     private boolean areAllDue(WalQueue queue, List<String> names) throws IOException {
         for (String name : names) {
-            if (!(ArchivePlan.fate(name, isPlaceholder(queue, name), course, Answer.NOT_ASKED)
-                    instanceof Fate.Deliver)) {
+            if (!(ArchivePlan.disposition(name, isPlaceholder(queue, name), timelines, ArchiveLookup.NOT_ASKED)
+                    instanceof FileDisposition.Deliver)) {
                 return false;
             }
         }
@@ -143,17 +143,17 @@ final class DeliveryRound {
         return WalQueue.isHistory(name) && !HistoryFiles.isReal(queue.file(name));
     }
 
-    private Fate fate(WalQueue queue, String name) throws IOException, InterruptedException {
+    private FileDisposition disposition(WalQueue queue, String name) throws IOException, InterruptedException {
         boolean placeholder = isPlaceholder(queue, name);
-        Fate fate = ArchivePlan.fate(name, placeholder, course, Answer.NOT_ASKED);
-        if (!(fate instanceof Fate.Ask(String other))) {
-            return fate;
+        FileDisposition disposition = ArchivePlan.disposition(name, placeholder, timelines, ArchiveLookup.NOT_ASKED);
+        if (!(disposition instanceof FileDisposition.Ask(String other))) {
+            return disposition;
         }
-        Answer answer = answers.get(other);
+        ArchiveLookup answer = answers.get(other);
         if (answer == null) {
-            answer = inquiry.ask(other);
+            answer = archiveQuery.ask(other);
             answers.put(other, answer);
         }
-        return ArchivePlan.fate(name, placeholder, course, answer);
+        return ArchivePlan.disposition(name, placeholder, timelines, answer);
     }
 }

@@ -20,22 +20,22 @@ public final class PromotionWait implements AutoCloseable {
 
     private final TimeSource time;
     private final ClosedStandby standby;
-    private final ArchiveRequests requests;
+    private final RestoreCommandWatch requests;
     private final RestoreScript script;
     private final ArchivedHistory history;
     private final IncompleteSegments incomplete;
-    private final boolean reads;
+    private final boolean hasRestoreCommand;
     private final ArchivePlan.Promotion plan;
 
-    /// @param reads whether the standby has a `restore_command`
+    /// @param hasRestoreCommand whether the standby has a `restore_command`
     PromotionWait(
             TimeSource time,
             ClosedStandby standby,
-            ArchiveRequests requests,
+            RestoreCommandWatch requests,
             RestoreScript script,
             ArchivedHistory history,
             IncompleteSegments incomplete,
-            boolean reads,
+            boolean hasRestoreCommand,
             ArchiveNeed need) {
         this.time = time;
         this.standby = standby;
@@ -43,7 +43,7 @@ public final class PromotionWait implements AutoCloseable {
         this.script = script;
         this.history = history;
         this.incomplete = incomplete;
-        this.reads = reads;
+        this.hasRestoreCommand = hasRestoreCommand;
         plan = requests.beginPromotion(need, history.latency());
     }
 
@@ -55,21 +55,21 @@ public final class PromotionWait implements AutoCloseable {
     /// Whether the standby may still get WAL from the archive. Called before the promotion is
     /// requested.
     public boolean mayDeliver() throws SQLException, InterruptedException {
-        return reads && plan.mayDeliver(replayed(), time.nanos());
+        return hasRestoreCommand && plan.mayDeliver(replayed(), time.nanos());
     }
 
     /// Called just before the promotion is requested.
-    public void open() throws SQLException, InterruptedException {
+    public void beforePromote() throws SQLException, InterruptedException {
         incomplete.beforePromotion();
-        if (reads) {
-            plan.ordered(replayed(), time.nanos());
+        if (hasRestoreCommand) {
+            plan.promotionRequested(replayed(), time.nanos());
         }
     }
 
     /// Cancels the server's `restore_command` if the archive has exceeded its time limit. Called
     /// periodically.
-    public void enforce() throws IOException, SQLException, InterruptedException {
-        RestoreScript.Run run = reads && plan.isOverdue(time.nanos()) ? script.running() : null;
+    public void enforceTimeout() throws IOException, SQLException, InterruptedException {
+        RestoreScript.Run run = hasRestoreCommand && plan.isOverdue(time.nanos()) ? script.running() : null;
         if (run == null) {
             return;
         }
@@ -81,7 +81,7 @@ public final class PromotionWait implements AutoCloseable {
                         System.Logger.Level.WARNING,
                         "Promoting without the archive: {0}",
                         step.why());
-                history.passOverTaken();
+                history.skipUsedTimelines();
                 script.giveUp(run, step);
             }
         }

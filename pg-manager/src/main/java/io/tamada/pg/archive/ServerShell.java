@@ -26,7 +26,7 @@ final class ServerShell {
         // Pass a relative path where PostgreSQL would, because commands rarely quote it.
         Path root = data.root();
         String line =
-                ArchiveCommands.fill(
+                ArchiveCommands.expandPlaceholders(
                         template,
                         name,
                         (file.startsWith(root) ? root.relativize(file) : file).toString());
@@ -40,7 +40,7 @@ final class ServerShell {
 
     private static String unset() {
         return System.getenv().keySet().stream()
-                .filter(name -> DetachedLauncher.withholds(name) && name.matches("\\w+"))
+                .filter(name -> DetachedLauncher.isHiddenFromServer(name) && name.matches("\\w+"))
                 .map(name -> "unset " + name + "; ")
                 .collect(Collectors.joining());
     }

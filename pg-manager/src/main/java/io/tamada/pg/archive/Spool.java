@@ -30,7 +30,7 @@ final class Spool {
     /// Returns the spool for the system identifier of the current data.
     static Spool of(DataDirectory data, ControlFile controlFile)
             throws IOException, InterruptedException {
-        ControlData control = controlFile.read(Binaries.QUICK);
+        ControlData control = controlFile.read(Binaries.SHORT_TIMEOUT);
         if (control == null) {
             throw new IOException("could not read the control file");
         }

@@ -69,11 +69,11 @@ final class UnmarkedSegments {
     }
 
     private List<String> find(WalQueue wal, boolean runs) throws IOException, InterruptedException {
-        ControlData state = instance.control().read(Binaries.QUICK);
+        ControlData state = instance.control().read(Binaries.SHORT_TIMEOUT);
         if (state == null
                 || !state.state().wasPrimary()
                 || instance.data().hasBackupLabel()
-                || StartRecord.isOfAnother(instance.data(), instance.settings().name)) {
+                || StartRecord.belongsToAnotherMember(instance.data(), instance.settings().name)) {
             return List.of();
         }
         Timeline timeline = state.latestTimeline();
@@ -81,8 +81,8 @@ final class UnmarkedSegments {
         List<String> statuses =
                 DataDirectory.names(wal.statuses(), name -> name.startsWith(prefix));
         // If the timeline has no status file at all, it was not being archived.
-        ControlFile.Read read =
-                statuses.isEmpty() ? null : instance.control().readAll(Binaries.QUICK);
+        ControlFile.ControlFileContent read =
+                statuses.isEmpty() ? null : instance.control().readAll(Binaries.SHORT_TIMEOUT);
         if (read == null) {
             return List.of();
         }

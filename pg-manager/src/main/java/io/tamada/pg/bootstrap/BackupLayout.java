@@ -6,7 +6,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.FileId;
 import io.tamada.pg.settings.ProgramOptions;
-import io.tamada.pg.source.SourceContent;
+import io.tamada.pg.source.SourceDataDirectory;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -85,7 +85,7 @@ record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<String> arg
     /// Returns the source's tablespace locations by OID; empty if the query fails.
     private static Map<String, String> locations(Logins logins, ServerAddress source) {
         try (RemoteSession connection = logins.openForRepair(logins.asRewind(source))) {
-            return new SourceContent(connection).tablespaces();
+            return new SourceDataDirectory(connection).tablespaces();
         } catch (SQLException e) {
             LOG.log(
                     System.Logger.Level.INFO,
@@ -100,7 +100,7 @@ record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<String> arg
     }
 
     /// Returns the directories outside the data directory.
-    List<Path> outside() {
+    List<Path> externalDirectories() {
         return Stream.concat(walDirectories().stream(), tablespaces.stream()).toList();
     }
 
@@ -110,7 +110,7 @@ record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<String> arg
         if (mounted.isPresent()) {
             return mounted;
         }
-        List<Path> outside = new ArrayList<>(outside());
+        List<Path> outside = new ArrayList<>(externalDirectories());
         outside.removeAll(intent.walDirectories());
         for (Path directory : outside) {
             for (Path entry : DataDirectory.entries(directory)) {
@@ -128,7 +128,7 @@ record BackupLayout(@Nullable Path wal, List<Path> tablespaces, List<String> arg
 
     /// Finds a directory that can never be empty.
     Optional<Finding> mountPoint(Path root) {
-        return Stream.concat(Stream.of(root), outside().stream())
+        return Stream.concat(Stream.of(root), externalDirectories().stream())
                 .filter(directory -> Files.exists(directory.resolve("lost+found")))
                 .findFirst()
                 .flatMap(directory ->

@@ -18,7 +18,7 @@ import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.settings.ProgramOptions;
 import io.tamada.pg.source.LoginRehearsal;
-import io.tamada.pg.source.SourceContent;
+import io.tamada.pg.source.SourceDataDirectory;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
@@ -49,7 +49,7 @@ final class BaseBackup {
     /// be running there.
     private static final Duration SHORT_PAUSE = Duration.ofSeconds(1);
 
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+    private static final Duration CONNECTION_CHECK_TIMEOUT = Duration.ofSeconds(30);
     private static final Set<String> FORBIDDEN =
             Set.of(
                     "pgdata",
@@ -91,14 +91,14 @@ final class BaseBackup {
     Optional<Finding> obstacle(ServerAddress source, ProgramOptions options, Intent intent)
             throws IOException, InterruptedException {
         CloneObstacles obstacles = new CloneObstacles(instance.settings(), data);
-        Optional<Finding> login = obstacles.ofLogin(() -> needsCertificate(source));
+        Optional<Finding> login = obstacles.checkTlsFiles(() -> needsCertificate(source));
         if (login.isPresent()) {
             return login;
         }
         try (RemoteSession session =
-                logins.openForRepair(logins.asRewind(source).withTimeout(SourceContent.TIMEOUT))) {
-            return obstacles.ofBaseBackup(
-                    layout(source, options, intent), options, new SourceContent(session));
+                logins.openForRepair(logins.asRewind(source).withTimeout(SourceDataDirectory.TIMEOUT))) {
+            return obstacles.checkBaseBackup(
+                    layout(source, options, intent), options, new SourceDataDirectory(session));
         } catch (SQLException e) {
             LOG.log(
                     System.Logger.Level.INFO,
@@ -219,7 +219,7 @@ final class BaseBackup {
                     Command.of(arguments(login.directory(), login.conninfo(), options))
                             .with(login.environment())
                             .with("LC_ALL", "C");
-            CommandResult result = runner.run(command, ANSWER_MAX);
+            CommandResult result = runner.run(command, CONNECTION_CHECK_TIMEOUT);
             if (result.err().contains("exists but is not empty")) {
                 return Optional.empty();
             }
@@ -281,7 +281,7 @@ final class BaseBackup {
                             .plus(more)
                             .with(login.environment())
                             .with("LC_ALL", "C")
-                            .onErrorLine(new Meter(progress)::line);
+                            .onErrorLine(new ProgressParser(progress)::line);
             return replacement.runInside(command);
         }
     }
@@ -328,19 +328,19 @@ final class BaseBackup {
     }
 
     /// Converts the progress output of `pg_basebackup` to percent done, rate and remaining time.
-    static final class Meter {
+    static final class ProgressParser {
         private final TaskProgress progress;
         private long firstKilobytes = -1;
         private long firstNanos;
         private long loggedTenths;
         private String last = "";
 
-        Meter(TaskProgress progress) {
+        ProgressParser(TaskProgress progress) {
             this.progress = progress;
         }
 
         void line(String line) {
-            String text = sentence(line, System.nanoTime());
+            String text = describe(line, System.nanoTime());
             if (text != null && !text.equals(last)) {
                 last = text;
                 progress.detail(text);
@@ -357,7 +357,7 @@ final class BaseBackup {
             }
         }
 
-        @Nullable String sentence(String line, long nowNanos) {
+        @Nullable String describe(String line, long nowNanos) {
             Matcher m = PROGRESS.matcher(line);
             if (!m.matches()) {
                 return null;

@@ -14,7 +14,7 @@ import io.tamada.pg.rewind.Rejoin;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ServerRun;
+import io.tamada.pg.server.ServerLifecycle;
 import io.tamada.pg.task.ServerControl;
 
 /// Creates a member's data directory. The steps are in [NewCluster] for the first member of a cluster, and in [Clone]
@@ -37,7 +37,7 @@ public final class Bootstrap {
             OrphanedProcesses orphans,
             RoleCallbacks callbacks,
             ServerRole role,
-            ServerRun run) {
+            ServerLifecycle run) {
         ReplicaMethods methods =
                 new ReplicaMethods(
                         instance,
@@ -56,7 +56,7 @@ public final class Bootstrap {
 
     /// Creates the data of a new cluster, and starts the server.
     ///
-    /// @param fence the count of [io.tamada.pg.server.Fences] at the beginning of the task
+    /// @param fence the count of [io.tamada.pg.server.FenceCounter] at the beginning of the task
     public TaskResult initialize(TaskProgress progress, long fence) throws InterruptedException {
         return newCluster.initialize(progress, fence);
     }

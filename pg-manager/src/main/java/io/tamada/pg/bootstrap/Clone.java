@@ -21,7 +21,7 @@ import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ServerRun;
+import io.tamada.pg.server.ServerLifecycle;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.task.ServerControl;
@@ -43,7 +43,7 @@ final class Clone {
     private final OrphanedProcesses orphans;
     private final RoleCallbacks callbacks;
     private final ServerRole role;
-    private final ServerRun run;
+    private final ServerLifecycle run;
     private final ReplicaMethods methods;
     private final DataDirectory data;
     private final Postmaster postmaster;
@@ -58,7 +58,7 @@ final class Clone {
             OrphanedProcesses orphans,
             RoleCallbacks callbacks,
             ServerRole role,
-            ServerRun run,
+            ServerLifecycle run,
             ReplicaMethods methods) {
         this.instance = instance;
         fileWriter = new ConfigFileWriter(instance.files());
@@ -83,12 +83,12 @@ final class Clone {
         try {
             store.beforeClone(postmaster.find() != null);
             DataReplacement replacement = store.plan(Intent.Kind.CLONE);
-            if (store.hasAppeared()) {
+            if (store.hasDataAppeared()) {
                 return new TaskResult.Failed("data has appeared in " + data.root(), true);
             }
             return switch (store.state()) {
                 case DataState.Unreadable(String problem) -> new TaskResult.Failed(problem, true);
-                case DataState.Remains(String problem) -> new TaskResult.Failed(problem, false);
+                case DataState.PartialCluster(String problem) -> new TaskResult.Failed(problem, false);
                 default -> copy(source, baseBackupOnly, replacement, progress);
             };
         } catch (IOException e) {
@@ -101,7 +101,7 @@ final class Clone {
     TaskResult reinitialize(Upstream source, boolean baseBackupOnly, TaskProgress progress)
             throws InterruptedException {
         try {
-            return archive.excluding(() -> stopAndReplace(source, baseBackupOnly, progress));
+            return archive.withDeliverySuspended(() -> stopAndReplace(source, baseBackupOnly, progress));
         } finally {
             store.discardUnusedHostFiles();
         }
@@ -125,7 +125,7 @@ final class Clone {
         if (!stopped.succeeded()) {
             return stopped;
         }
-        Optional<Finding> unarchived = archive.rescue(belongsToCluster(), null);
+        Optional<Finding> unarchived = archive.saveUnarchivedWal(belongsToCluster(), null);
         if (unarchived.isPresent()) {
             return new TaskResult.Failed(unarchived.get().text(), true);
         }
@@ -135,7 +135,7 @@ final class Clone {
     /// Finds what would make the copy fail, while the server still serves its clients.
     private Optional<Finding> checkWhileRunning(Upstream source, boolean baseBackupOnly)
             throws InterruptedException {
-        if (data.hasRemains() && !data.hasData()) {
+        if (data.hasClusterFiles() && !data.hasData()) {
             // The remaining files will be moved aside, and each replica method makes its own checks.
             return Optional.empty();
         }
@@ -153,13 +153,13 @@ final class Clone {
     private Optional<Finding> prepareForStop() throws InterruptedException {
         Optional<Finding> problem = postmaster.acceptDirectory();
         if (problem.isEmpty()) {
-            problem = orphans.end();
+            problem = orphans.killAll();
         }
-        return problem.isPresent() ? problem : store.saveHostFiles();
+        return problem.isPresent() ? problem : store.prepareHostFileCopies();
     }
 
     private boolean belongsToCluster() throws InterruptedException {
-        ControlData read = instance.control().ifKnown(Binaries.QUICK);
+        ControlData read = instance.control().ifKnown(Binaries.SHORT_TIMEOUT);
         return read != null && read.systemId().equals(creation.cluster());
     }
 
@@ -171,7 +171,7 @@ final class Clone {
         DataReplacement replacement;
         try {
             replacement = store.plan(Intent.Kind.CLONE);
-            replacement.deletesAnyCluster();
+            replacement.allowDeletingAnyCluster();
             Intent intent = replacement.intent();
             if (!data.hasData()) {
                 // Otherwise the host's own files would be moved aside with the rest.
@@ -209,8 +209,8 @@ final class Clone {
             store.keepHostFiles();
             Optional<Finding> failure = methods.run(source, baseBackupOnly, replacement, progress);
             if (failure.isPresent()) {
-                store.releaseHostFiles();
-                return new TaskResult.Failed(store.withKeptFiles(failure.get().text()), true);
+                store.restoreHostFilesIfComplete();
+                return new TaskResult.Failed(store.withKeptFilesHint(failure.get().text()), true);
             }
             markAsStandby(replacement);
             return TaskResult.success();
@@ -237,7 +237,7 @@ final class Clone {
     /// The old data may contain transactions that no other member has.
     private Optional<Finding> saveDivergedWal(Upstream source) throws InterruptedException {
         ServerAddress address = methods.address(source);
-        if (address == null || !data.hasRemains() || store.state().isUnfinished()) {
+        if (address == null || !data.hasClusterFiles() || store.state().isUnfinished()) {
             return Optional.empty();
         }
         try {
@@ -249,7 +249,7 @@ final class Clone {
     }
 
     private void reportDataRemoved(TaskProgress progress) {
-        run.forgetUp();
+        run.forgetProcess();
         callbacks.dataRemoved();
         progress.state(PostgresState.CREATING_REPLICA);
     }
@@ -259,11 +259,11 @@ final class Clone {
             throws IOException, InterruptedException {
         store.copyComplete();
         store.restoreWalLink(replacement);
-        store.tidyCopy();
+        store.cleanUpCopy();
         fileWriter.restoreBackups();
         fileWriter.markStandby(instance.programs().version());
         store.commitClone(replacement);
         run.dataReplaced();
-        role.hasStandbyData();
+        role.recordStandbyData();
     }
 }

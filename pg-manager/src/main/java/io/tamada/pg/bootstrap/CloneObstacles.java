@@ -11,7 +11,7 @@ import io.tamada.pg.os.Mounts;
 import io.tamada.pg.settings.ProgramOptions;
 import io.tamada.pg.settings.ReplicaMethod;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.source.SourceContent;
+import io.tamada.pg.source.SourceDataDirectory;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
     }
 
     /// Checks that the data directory can be emptied, unless the method keeps the data.
-    Optional<Finding> ofMember(ReplicaMethod method, List<UnusualFile> unusual) {
+    Optional<Finding> checkDeletable(ReplicaMethod method, List<UnusualFile> unusual) {
         if (method instanceof ReplicaMethod.CustomMethod custom && custom.keepData()) {
             return Optional.empty();
         }
@@ -81,7 +81,7 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
     /// is missing, libpq logs in without one.
     ///
     /// @param needsCertificate whether the source refuses such a login
-    Optional<Finding> ofLogin(BooleanSupplier needsCertificate) {
+    Optional<Finding> checkTlsFiles(BooleanSupplier needsCertificate) {
         Credentials role = settings.replication;
         Map<String, Path> lost = new HashMap<>(role.files());
         lost.values().removeIf(file -> data.nameOf(file) == null || !Files.exists(file));
@@ -105,14 +105,14 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
                 : Optional.empty();
     }
 
-    Optional<Finding> ofBaseBackup(
-            BackupLayout layout, ProgramOptions options, SourceContent source) {
+    Optional<Finding> checkBaseBackup(
+            BackupLayout layout, ProgramOptions options, SourceDataDirectory source) {
         for (Check check :
                 List.<Check>of(
-                        () -> ofLayout(layout, source),
-                        () -> ofTargets(layout),
-                        () -> ofServer(source, options),
-                        () -> space(source))) {
+                        () -> checkLayout(layout, source),
+                        () -> checkTargetsWritable(layout),
+                        () -> checkSourceServer(source, options),
+                        () -> checkFreeSpace(source))) {
             try {
                 Optional<Finding> obstacle = check.obstacle();
                 if (obstacle.isPresent()) {
@@ -130,10 +130,10 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
 
     /// `pg_basebackup` first creates the WAL and tablespace directories. It then fails on one that
     /// is no longer empty, or that the source sends as a part of its data directory.
-    private Optional<Finding> ofLayout(BackupLayout layout, SourceContent source) {
+    private Optional<Finding> checkLayout(BackupLayout layout, SourceDataDirectory source) {
         String remedy =
                 "give it another place with tablespace-mapping or waldir in postgresql.basebackup";
-        for (Path directory : layout.outside()) {
+        for (Path directory : layout.externalDirectories()) {
             String name = data.nameOf(directory);
             if (name != null && isSent(name, source)) {
                 return obstacle(
@@ -143,7 +143,7 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
             }
         }
         for (Path location : layout.tablespaces()) {
-            List<Path> others = new ArrayList<>(layout.outside());
+            List<Path> others = new ArrayList<>(layout.externalDirectories());
             others.remove(location);
             for (Path other : others) {
                 if (Mounts.target(other).startsWith(Mounts.target(location))) {
@@ -157,7 +157,7 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
         return Optional.empty();
     }
 
-    private static boolean isSent(String name, SourceContent source) {
+    private static boolean isSent(String name, SourceDataDirectory source) {
         try {
             return source.has(Path.of(name).getName(0).toString());
         } catch (SQLException _) {
@@ -166,8 +166,8 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
         }
     }
 
-    private static Optional<Finding> ofTargets(BackupLayout layout) {
-        for (Path directory : layout.outside()) {
+    private static Optional<Finding> checkTargetsWritable(BackupLayout layout) {
+        for (Path directory : layout.externalDirectories()) {
             Path existing = Mounts.nearestExisting(directory);
             boolean dangling = Files.isSymbolicLink(directory) && !Files.exists(directory);
             if (dangling || !Files.isDirectory(existing) || !Files.isWritable(existing)) {
@@ -179,7 +179,7 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
         return Optional.empty();
     }
 
-    private static Optional<Finding> ofServer(SourceContent source, ProgramOptions options)
+    private static Optional<Finding> checkSourceServer(SourceDataDirectory source, ProgramOptions options)
             throws SQLException {
         for (String location : source.tablespaces().values()) {
             if (UnusualFile.isTooLong(location)) {
@@ -214,8 +214,8 @@ record CloneObstacles(ServerSettings settings, DataDirectory data) {
 
     /// Checks the free space. The estimate is optimistic: it includes only what is certain to be needed, and all that
     /// the deletion may free.
-    private Optional<Finding> space(SourceContent source) throws IOException, SQLException {
-        long lacking = Mounts.shortage(data.root(), source.tableBytes());
+    private Optional<Finding> checkFreeSpace(SourceDataDirectory source) throws IOException, SQLException {
+        long lacking = Mounts.missingBytes(data.root(), source.tableBytes());
         if (lacking == 0) {
             return Optional.empty();
         }

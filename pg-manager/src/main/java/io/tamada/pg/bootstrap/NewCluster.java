@@ -115,7 +115,7 @@ final class NewCluster {
             throws InterruptedException {
         BootstrapSettings.Custom custom = settings.bootstrap.custom();
         try (var _ = store.filling()) {
-            store.spareInterrupted();
+            store.setInterruptedDataAside();
             DataReplacement replacement = store.plan(Intent.Kind.BOOTSTRAP);
             Optional<Finding> obstacle = store.replacementObstacle();
             if (obstacle.isPresent()) {
@@ -185,7 +185,7 @@ final class NewCluster {
                             + " did not create a database cluster in "
                             + data.root());
         }
-        store.tidyCopy();
+        store.cleanUpCopy();
         fileWriter.restoreBackups();
         DynamicCopy.setAside(data.root());
         if (!hasOtherRules(settings)) {
@@ -230,7 +230,7 @@ final class NewCluster {
         role.assume(MemberRole.PRIMARY);
         configuration.saveBackups();
         configuration.started();
-        configuration.becomeOrdinary();
+        configuration.removeRecoverySettings();
         callbacks.started(MemberRole.PRIMARY);
         return TaskResult.success();
     }
@@ -239,7 +239,7 @@ final class NewCluster {
             ServerSettings settings, TaskProgress progress) throws InterruptedException {
         String script = settings.bootstrap.postCommand();
         try (Connection connection = firstLogin(settings.startTimeout, progress)) {
-            Roles.superuser(connection, settings);
+            Roles.createSuperuser(connection, settings);
             if (script != null && !script.isBlank()) {
                 progress.detail("post_bootstrap");
                 CommandResult result = runPostBootstrap(settings, script);
@@ -247,7 +247,7 @@ final class NewCluster {
                     return failure(result.problem("post_bootstrap"));
                 }
             }
-            Roles.others(connection, settings, instance.programs().version());
+            Roles.createReplicationAndRewindRoles(connection, settings, instance.programs().version());
             return Optional.empty();
         } catch (SQLException e) {
             return failure("could not create roles in the new cluster: " + Sql.problem(e));

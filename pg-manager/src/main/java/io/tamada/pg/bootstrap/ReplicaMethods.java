@@ -88,7 +88,7 @@ final class ReplicaMethods {
         try {
             Optional<Finding> obstacle =
                     new CloneObstacles(instance.settings(), data)
-                            .ofMember(method, UnusualFile.in(data));
+                            .checkDeletable(method, UnusualFile.in(data));
             if (obstacle.isEmpty()
                     && address != null
                     && method instanceof ReplicaMethod.BaseBackupMethod(var options)) {
@@ -122,7 +122,7 @@ final class ReplicaMethods {
             BackupLayout layout = baseBackup.layout(address, options, intent);
             Optional<Finding> mounted = layout.mountPoint(data.root());
             Optional<Finding> blocked =
-                    mounted.isPresent() ? mounted : store.roomObstacle(layout.outside(), intent);
+                    mounted.isPresent() ? mounted : store.roomObstacle(layout.externalDirectories(), intent);
             return blocked.isPresent() && data.hasData()
                     ? blocked.map(CloneObstacles::dataUnchanged)
                     : baseBackup.checkSource(address, options);
@@ -138,7 +138,7 @@ final class ReplicaMethods {
         ServerAddress address = address(source);
         for (ReplicaMethod method : methods(source, baseBackupOnly)) {
             if (address != null && method instanceof ReplicaMethod.BaseBackupMethod(var options)) {
-                return baseBackup.layout(address, options, intent).outside();
+                return baseBackup.layout(address, options, intent).externalDirectories();
             }
         }
         return List.of();

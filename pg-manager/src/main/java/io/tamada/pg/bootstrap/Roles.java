@@ -22,7 +22,7 @@ final class Roles {
 
     /// Keeps the session's statements out of the server log and stops them from waiting for a
     /// standby, which the configuration in a restored backup may name.
-    private static final List<String> QUIETLY =
+    private static final List<String> SESSION_SETTINGS =
             List.of(
                     "SET synchronous_commit TO local",
                     "SET log_min_messages TO panic",
@@ -36,14 +36,14 @@ final class Roles {
 
     private Roles() {}
 
-    static void superuser(Connection connection, ServerSettings settings) throws SQLException {
+    static void createSuperuser(Connection connection, ServerSettings settings) throws SQLException {
         Credentials role = settings.superuser;
         if (role.username() != null && role.password() != null) {
             create(connection, role, "SUPERUSER", settings.requiresScram());
         }
     }
 
-    static void others(Connection connection, ServerSettings settings, PgVersion version)
+    static void createReplicationAndRewindRoles(Connection connection, ServerSettings settings, PgVersion version)
             throws SQLException {
         if (settings.replication.username() != null) {
             create(connection, settings.replication, "REPLICATION", settings.requiresScram());
@@ -77,7 +77,7 @@ final class Roles {
             Connection connection, Credentials role, String attributes, boolean scram)
             throws SQLException {
         String name = String.valueOf(role.username());
-        for (String setting : QUIETLY) {
+        for (String setting : SESSION_SETTINGS) {
             Sql.execute(connection, setting);
         }
         String found =

@@ -3,7 +3,7 @@ package io.tamada.pg.config;
 import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.server.FileState;
+import io.tamada.pg.server.ConfigFileState;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
@@ -17,27 +17,27 @@ public final class ConfigEdit implements AutoCloseable {
 
     private final DataDirectory data;
     private final ServerRole role;
-    private final FileState state;
-    private final Contents contents;
+    private final ConfigFileState state;
+    private final ConfigRenderer renderer;
     private final StandbySettings standby;
-    private final HeldBackCommits heldBack;
+    private final UnconfirmedCommitGuard commitGuard;
     private final ConfigWriter writer;
 
     /// The caller must hold the writer's lock. [#close] releases it.
     ConfigEdit(
             DataDirectory data,
             ServerRole role,
-            FileState state,
-            Contents contents,
+            ConfigFileState state,
+            ConfigRenderer renderer,
             StandbySettings standby,
-            HeldBackCommits heldBack,
+            UnconfirmedCommitGuard commitGuard,
             ConfigWriter writer) {
         this.data = data;
         this.role = role;
         this.state = state;
-        this.contents = contents;
+        this.renderer = renderer;
         this.standby = standby;
-        this.heldBack = heldBack;
+        this.commitGuard = commitGuard;
         this.writer = writer;
     }
 
@@ -50,17 +50,17 @@ public final class ConfigEdit implements AutoCloseable {
     /// Writes the files for the server's current role and upstream.
     public Written rewrite() throws IOException, InterruptedException {
         boolean recovers = data.hasRecoverySignal();
-        MemberRole fitting = fitting(role.current(), recovers);
-        Content content = contents.of(fitting, recovers);
-        RecoverySettings recovery = recovers ? standby.present() : null;
-        heldBack.beforeRewrite(false);
-        writer.write(content, recovery);
-        return new Written(fitting, content.parameters(), recovery);
+        MemberRole effective = effectiveRole(role.current(), recovers);
+        RenderedConfig rendered = renderer.render(effective, recovers);
+        RecoverySettings recovery = recovers ? standby.currentSettings() : null;
+        commitGuard.beforeRewrite(false);
+        writer.write(rendered, recovery);
+        return new Written(effective, rendered.parameters(), recovery);
     }
 
     /// Returns the role whose settings apply. This is the assumed role, unless it contradicts
     /// whether the data directory is marked for recovery.
-    static MemberRole fitting(MemberRole assumed, boolean standby) {
+    static MemberRole effectiveRole(MemberRole assumed, boolean standby) {
         boolean fits =
                 standby
                         ? assumed == MemberRole.REPLICA || assumed == MemberRole.STANDBY_LEADER
@@ -71,12 +71,12 @@ public final class ConfigEdit implements AutoCloseable {
     /// Writes the files of a standby that changes its upstream.
     public void follow(ServerRole.Source source, RecoverySettings recovery)
             throws IOException, InterruptedException {
-        Content content = contents.of(source.role(), true);
-        heldBack.beforeRewrite(!source.upstream().isNone());
-        if (content.version().atLeast(120_000)) {
-            writer.writeMarks(recovery, true, content.version());
+        RenderedConfig rendered = renderer.render(source.role(), true);
+        commitGuard.beforeRewrite(!source.upstream().isNone());
+        if (rendered.version().atLeast(120_000)) {
+            writer.writeRecoverySignals(recovery, true, rendered.version());
         }
-        writer.write(content, recovery);
+        writer.write(rendered, recovery);
     }
 
     /// In synchronous mode, removes a `synchronous_standby_names` that was set with `ALTER SYSTEM`.
@@ -85,7 +85,7 @@ public final class ConfigEdit implements AutoCloseable {
     }
 
     /// Whether the files have changed since the server was last signalled.
-    public boolean isUnread() {
+    public boolean needsReload() {
         return state.areUnread();
     }
 

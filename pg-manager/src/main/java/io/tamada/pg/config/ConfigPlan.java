@@ -53,7 +53,7 @@ public final class ConfigPlan {
     /// @param accepted the wanted configuration without the changes that failed the trial
     /// @param config the configuration to write: the accepted one with the fallback applied
     /// @param fallback null if there is none, or if it has ended
-    public record Write(
+    public record Selection(
             ServerConfig wanted,
             ServerConfig accepted,
             ServerConfig config,
@@ -69,31 +69,31 @@ public final class ConfigPlan {
     /// values.
     ///
     /// @param inForce null if this member's server has never run
-    public static Write beforeTrial(ServerConfig wanted, @Nullable ServerConfig inForce) {
+    public static Selection beforeTrial(ServerConfig wanted, @Nullable ServerConfig inForce) {
         ServerConfig config =
                 inForce == null ? wanted : wanted.with(wanted.changesFrom(inForce), inForce);
-        return new Write(config, config, config, null);
+        return new Selection(config, config, config, null);
     }
 
     /// Returns what to write after a trial. A fallback lasts until one of its settings is changed
     /// again.
     ///
     /// @param last null if this member's server has never run
-    public static Write afterTrial(
+    public static Selection afterTrial(
             ServerConfig wanted, ServerConfig accepted, @Nullable StartRecord last) {
         Fallback fallback = last == null ? null : last.fallback();
         return last != null && fallback != null && fallback.appliesTo(accepted)
-                ? new Write(
+                ? new Selection(
                         wanted,
                         accepted,
                         accepted.with(fallback.settings(), last.started()),
                         fallback)
-                : new Write(wanted, accepted, accepted, null);
+                : new Selection(wanted, accepted, accepted, null);
     }
 
     /// Returns the configuration in effect on a running server after a reload. A value that is
     /// pending a restart is not included, because it is not yet known to work.
-    public static ServerConfig inEffect(Write written, PendingRestart pending) {
+    public static ServerConfig inEffect(Selection written, PendingRestart pending) {
         Map<String, String> running = new HashMap<>();
         pending.reasons().forEach((name, change) -> running.put(name, change.oldValue()));
         running.keySet().removeAll(RecoverySettings.NAMES);
@@ -104,7 +104,7 @@ public final class ConfigPlan {
     /// An attempt to start the server that has failed.
     ///
     /// @param written null if the settings had no trial result yet
-    public record Failure(@Nullable Write written, TaskResult.Failed result) {}
+    public record Failure(@Nullable Selection written, TaskResult.Failed result) {}
 
     /// What to do after a failed attempt.
     public sealed interface Step {
@@ -127,13 +127,13 @@ public final class ConfigPlan {
     /// @param startupOnly the parameters that PostgreSQL reads only at startup
     public static Step afterFailure(
             List<Failure> failures, @Nullable StartRecord last, Set<String> startupOnly) {
-        Fallback first = remedy(failures.getFirst(), last, startupOnly);
+        Fallback first = fallbackFor(failures.getFirst(), last, startupOnly);
         if (failures.size() == 1) {
             return first == null
                     ? new Step.GiveUp(failures.getFirst().result())
                     : new Step.Repeat();
         }
-        Fallback second = remedy(failures.get(1), last, startupOnly);
+        Fallback second = fallbackFor(failures.get(1), last, startupOnly);
         return failures.size() == 2 && first != null && second != null && second.repeats(first)
                 ? new Step.FallBack(second)
                 : new Step.GiveUp(failures.get(1).result());
@@ -141,9 +141,9 @@ public final class ConfigPlan {
 
     /// Returns the fallback that might avoid a failure. Returns null unless the server has reported
     /// an error, and a parameter that may be restored had a new value.
-    private static @Nullable Fallback remedy(
+    private static @Nullable Fallback fallbackFor(
             Failure failure, @Nullable StartRecord last, Set<String> startupOnly) {
-        Write written = failure.written();
+        Selection written = failure.written();
         String problem = failure.result().problem();
         if (written == null || last == null || StartErrors.of(problem).isEmpty()) {
             return null;

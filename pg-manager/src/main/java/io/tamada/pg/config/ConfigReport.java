@@ -7,7 +7,7 @@ import io.tamada.ha.model.PendingRestart;
 import io.tamada.pg.ConfigurationCheck;
 import io.tamada.pg.config.trial.TrialOutcome;
 import io.tamada.pg.config.trial.Trials;
-import io.tamada.pg.config.trial.Verdict;
+import io.tamada.pg.config.trial.ConfigTrialResult;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.Programs;
 import io.tamada.pg.os.CommandRunner;
@@ -37,14 +37,14 @@ final class ConfigReport {
     private volatile List<Finding> logged = List.of();
 
     private final Trials trials;
-    private final LastGood lastGood;
+    private final LastGoodConfig lastGood;
     private final RunningParameters running;
     private final Programs programs;
     private final ServerRole role;
 
     ConfigReport(
             Trials trials,
-            LastGood lastGood,
+            LastGoodConfig lastGood,
             RunningParameters running,
             Programs programs,
             ServerRole role) {
@@ -56,7 +56,7 @@ final class ConfigReport {
     }
 
     /// Replaces the messages about the recovery settings.
-    void recoveryHas(List<String> problems) {
+    void setRecoveryProblems(List<String> problems) {
         recoveryProblems = problems;
         logNewProblems();
     }
@@ -72,9 +72,9 @@ final class ConfigReport {
     List<Finding> problems() {
         List<Finding> problems = new ArrayList<>();
 
-        Verdict own = trials.verdict(role.current());
+        ConfigTrialResult own = trials.verdict(role.current());
         if (own != null) {
-            own.corrections().forEach(text -> problems.add(corrected(text)));
+            own.corrections().forEach(text -> problems.add(correctionFinding(text)));
         }
         // A mistake in the settings of another role must not wait for a failover to be noticed.
         rejections(trials.verdicts())
@@ -93,20 +93,20 @@ final class ConfigReport {
                                     + fallback.reason(),
                             "correct them, run tamadactl edit-config --undo, or remove the cause and restart this member"));
         }
-        recoveryProblems.forEach(text -> problems.add(corrected(text)));
+        recoveryProblems.forEach(text -> problems.add(correctionFinding(text)));
         return problems;
     }
 
-    private static Finding corrected(String text) {
+    private static Finding correctionFinding(String text) {
         return ServerAlarms.SETTING_REJECTED.finding(
                 text, "correct it with tamadactl edit-config or in the local file");
     }
 
-    private static List<String> rejections(Collection<Verdict> verdicts) {
-        return verdicts.stream().flatMap(Verdict::rejectionTexts).distinct().toList();
+    private static List<String> rejections(Collection<ConfigTrialResult> verdicts) {
+        return verdicts.stream().flatMap(ConfigTrialResult::rejectionTexts).distinct().toList();
     }
 
-    private static List<String> objections(Collection<Verdict> verdicts) {
+    private static List<String> errorMessages(Collection<ConfigTrialResult> verdicts) {
         return Stream.concat(
                         verdicts.stream().flatMap(v -> v.corrections().stream()),
                         rejections(verdicts).stream())
@@ -119,15 +119,15 @@ final class ConfigReport {
     /// @param role the role for which the files are currently written
     ConfigurationCheck check(ServerSettings settings, ClusterSettings cluster, MemberRole role)
             throws InterruptedException {
-        Programs theirs =
+        Programs candidatePrograms =
                 new Programs(
                         new DataDirectory(settings.dataDir),
                         new Binaries(() -> settings),
                         new CommandRunner());
-        Map<MemberRole, Verdict> all = trials.check(settings, theirs.version(), cluster);
-        Verdict own = Objects.requireNonNull(all.get(role.isPrimary() ? MemberRole.PRIMARY : role));
-        List<String> rejected = new ArrayList<>(objections(all.values()));
-        List<String> known = new ArrayList<>(objections(trials.verdicts()));
+        Map<MemberRole, ConfigTrialResult> all = trials.check(settings, candidatePrograms.version(), cluster);
+        ConfigTrialResult own = Objects.requireNonNull(all.get(role.isPrimary() ? MemberRole.PRIMARY : role));
+        List<String> rejected = new ArrayList<>(errorMessages(all.values()));
+        List<String> known = new ArrayList<>(errorMessages(trials.verdicts()));
         List<String> warnings =
                 new ArrayList<>(
                         all.values().stream()
@@ -140,7 +140,7 @@ final class ConfigReport {
             rejected.add(text);
             known.add(text);
         }
-        Optional<Finding> obstacle = theirs.obstacle();
+        Optional<Finding> obstacle = candidatePrograms.obstacle();
         if (obstacle.isPresent()) {
             rejected.add(obstacle.get().text());
             programs.obstacle().map(Finding::text).ifPresent(known::add);
@@ -152,19 +152,19 @@ final class ConfigReport {
             case TrialOutcome.Failed(String reason) ->
                     warnings.add("the present configuration fails a trial start too: " + reason);
         }
-        rejected.addAll(harmful(cluster, own.accepted()));
+        rejected.addAll(harmfulSettings(cluster, own.accepted()));
         ServerConfig present =
-                Optional.ofNullable(trials.verdict(role)).map(Verdict::accepted).orElse(null);
+                Optional.ofNullable(trials.verdict(role)).map(ConfigTrialResult::accepted).orElse(null);
         if (present != null) {
-            known.addAll(harmful(cluster, present));
+            known.addAll(harmfulSettings(cluster, present));
         }
         known.retainAll(rejected);
-        return new ConfigurationCheck(rejected, known, warnings, restart(own.accepted()));
+        return new ConfigurationCheck(rejected, known, warnings, pendingRestart(own.accepted()));
     }
 
     /// Returns the harmful settings that a member would install anyway, because keeping the
     /// previous value might weaken durability or archiving.
-    private List<String> harmful(ClusterSettings cluster, ServerConfig config)
+    private List<String> harmfulSettings(ClusterSettings cluster, ServerConfig config)
             throws InterruptedException {
         List<String> found = new ArrayList<>();
         if (trials.lacksProgram(config.parameters().getOrDefault("archive_command", ""))) {
@@ -177,7 +177,7 @@ final class ConfigReport {
                     && !cluster.replication().isSynchronous()
                     && running.commitsWouldWait(names)) {
                 found.add(
-                        ServerConfig.paths(SyncSetting.NAME)
+                        ServerConfig.paths(SynchronousNamesSetting.NAME)
                                 + ": every commit would wait, because too few standbys of '"
                                 + names
                                 + "' are connected");
@@ -188,7 +188,7 @@ final class ConfigReport {
         return found;
     }
 
-    private PendingRestart restart(ServerConfig config) throws InterruptedException {
+    private PendingRestart pendingRestart(ServerConfig config) throws InterruptedException {
         ServerConfig present = lastGood.inForce();
         try {
             return present == null || !running.exists()

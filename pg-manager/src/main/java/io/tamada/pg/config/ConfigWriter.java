@@ -5,14 +5,14 @@ import io.tamada.pg.config.file.AutoConf;
 import io.tamada.pg.config.file.ConfigFileWriter;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.os.Wait;
-import io.tamada.pg.server.FileState;
+import io.tamada.pg.server.ConfigFileState;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.RoleVariants;
 import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Pgpass;
 import java.io.IOException;
@@ -36,16 +36,16 @@ final class ConfigWriter {
     /// Held from the time a configuration is rendered until the server has been given it.
     final ReentrantLock lock = new ReentrantLock();
 
-    private volatile @Nullable Content written;
+    private volatile @Nullable RenderedConfig written;
     private volatile String passwords = "";
     private volatile InstalledFiles installed = InstalledFiles.NONE;
 
     private final PgInstance instance;
     private final ConfigFileWriter fileWriter;
-    private final KeptSession sql;
-    private final FileState state;
+    private final PersistentSession sql;
+    private final ConfigFileState state;
 
-    ConfigWriter(PgInstance instance, KeptSession sql, FileState state) {
+    ConfigWriter(PgInstance instance, PersistentSession sql, ConfigFileState state) {
         this.instance = instance;
         fileWriter = new ConfigFileWriter(instance.files());
         this.sql = sql;
@@ -53,7 +53,7 @@ final class ConfigWriter {
     }
 
     /// Returns the configuration that was last written; null before the first write.
-    @Nullable Content written() {
+    @Nullable RenderedConfig written() {
         return written;
     }
 
@@ -62,10 +62,10 @@ final class ConfigWriter {
     }
 
     /// @param recovery null for a primary
-    void write(Content content, @Nullable RecoverySettings recovery) throws IOException {
-        ServerSettings settings = content.settings();
-        Parameters parameters = content.parameters();
-        ServerConfig config = content.choice().config();
+    void write(RenderedConfig rendered, @Nullable RecoverySettings recovery) throws IOException {
+        ServerSettings settings = rendered.settings();
+        Parameters parameters = rendered.parameters();
+        ServerConfig config = rendered.choice().config();
         if (recovery != null && !recovery.passfile().isEmpty()) {
             if (settings.commonPgpass != null) {
                 // Users' scripts may read it, and so may a server that was started by Patroni.
@@ -80,12 +80,12 @@ final class ConfigWriter {
             removeSyncOverride();
         }
         markForReload(
-                fileWriter.writeConf(parameters, config.customConf(), recovery, content.version()));
-        state.wrote(recovery == null ? null : recovery.parameters().get("primary_conninfo"));
+                fileWriter.writeConf(parameters, config.customConf(), recovery, rendered.version()));
+        state.recordPrimaryConninfo(recovery == null ? null : recovery.parameters().get("primary_conninfo"));
         markForReload(fileWriter.writeHba(config.hba(), parameters));
         markForReload(fileWriter.writeIdent(config.ident(), parameters));
-        writeHosts(content);
-        written = content;
+        writeHosts(rendered);
+        written = rendered;
         List<Path> own = new ArrayList<>(List.of(instance.files().conf()));
         if (config.hba() != null) {
             own.add(instance.files().hba());
@@ -101,20 +101,20 @@ final class ConfigWriter {
 
     /// Writes `pg_hosts.conf`. Before PostgreSQL 19, `postgresql.pg_hosts` only causes a warning,
     /// because it may have been set for a planned upgrade.
-    private void writeHosts(Content content) throws IOException {
-        Content before = written;
-        if (ServerConfig.hasHostsFile(content.version())) {
+    private void writeHosts(RenderedConfig rendered) throws IOException {
+        RenderedConfig before = written;
+        if (ServerConfig.hasHostsFile(rendered.version())) {
             markForReload(
-                    fileWriter.writeHosts(content.choice().config().hosts(), content.parameters()));
-        } else if (namesHosts(content) && (before == null || !namesHosts(before))) {
+                    fileWriter.writeHosts(rendered.choice().config().hosts(), rendered.parameters()));
+        } else if (hasHostsSetting(rendered) && (before == null || !hasHostsSetting(before))) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "postgresql.pg_hosts is ignored, because it needs PostgreSQL 19 or later");
         }
     }
 
-    private static boolean namesHosts(Content content) {
-        RoleVariants<List<String>> hosts = content.settings().hosts;
+    private static boolean hasHostsSetting(RenderedConfig rendered) {
+        RoleVariants<List<String>> hosts = rendered.settings().hosts;
         return !hosts.byRole().isEmpty() || (hosts.base() != null && !hosts.base().isEmpty());
     }
 
@@ -122,7 +122,7 @@ final class ConfigWriter {
     /// removes the recovery settings from `postgresql.auto.conf`.
     ///
     /// @param recovery null for a primary
-    void writeMarks(@Nullable RecoverySettings recovery, boolean standby, PgVersion version)
+    void writeRecoverySignals(@Nullable RecoverySettings recovery, boolean standby, PgVersion version)
             throws IOException {
         markForReload(
                 recovery != null && new AutoConf(instance.data()).setsAny(RecoverySettings.NAMES));
@@ -136,11 +136,11 @@ final class ConfigWriter {
     /// Writes the password file again if it has been deleted. The WAL receiver reads it only when
     /// it connects, so a cleaner of temporary files may consider it unused.
     void restorePasswordFile() {
-        Content content = written;
-        if (content == null || passwords.isEmpty() || instance.postmaster().process() == null) {
+        RenderedConfig rendered = written;
+        if (rendered == null || passwords.isEmpty() || instance.postmaster().process() == null) {
             return;
         }
-        Path file = content.settings().pgpass;
+        Path file = rendered.settings().pgpass;
         if (!Files.notExists(file) || !lock.tryLock()) {
             return;
         }
@@ -162,7 +162,7 @@ final class ConfigWriter {
     /// under it.
     void removeSyncOverride() throws IOException {
         if (instance.clusterSettings().replication().isSynchronous()) {
-            markForReload(new AutoConf(instance.data()).remove(SyncSetting.NAME));
+            markForReload(new AutoConf(instance.data()).remove(SynchronousNamesSetting.NAME));
         }
     }
 

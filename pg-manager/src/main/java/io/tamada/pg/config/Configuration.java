@@ -16,7 +16,7 @@ import io.tamada.pg.config.trial.Trials;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.hooks.RoleCallbacks;
 import io.tamada.pg.os.Background;
-import io.tamada.pg.server.FileState;
+import io.tamada.pg.server.ConfigFileState;
 import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerAlarms;
@@ -27,7 +27,7 @@ import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.ServerConfig;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
@@ -63,7 +63,7 @@ public final class Configuration implements AutoCloseable {
 
     private final PgInstance instance;
     private final OrderedSettings ordered;
-    private final FileState state;
+    private final ConfigFileState state;
     private final ServerRole role;
     private final BooleanSupplier bootstrapping;
     private final RoleCallbacks callbacks;
@@ -72,12 +72,12 @@ public final class Configuration implements AutoCloseable {
     private final Runnable changed;
 
     private final RunningParameters running;
-    private final LastGood lastGood;
+    private final LastGoodConfig lastGood;
     private final Trials trials;
     private final ConfigReport report;
-    private final Contents contents;
+    private final ConfigRenderer renderer;
     private final StandbySettings standby;
-    private final HeldBackCommits heldBack;
+    private final UnconfirmedCommitGuard commitGuard;
     private final ConfigWriter writer;
     private final StartAttempts attempts;
     private final RestartCheck restart;
@@ -96,9 +96,9 @@ public final class Configuration implements AutoCloseable {
     public Configuration(
             Background background,
             PgInstance instance,
-            KeptSession sql,
+            PersistentSession sql,
             OrderedSettings ordered,
-            FileState state,
+            ConfigFileState state,
             ServerRole role,
             BooleanSupplier bootstrapping,
             Supplier<Optional<Finding>> unwritable,
@@ -116,14 +116,14 @@ public final class Configuration implements AutoCloseable {
         this.actions = actions;
         this.changed = changed;
         running = new RunningParameters(instance, sql);
-        lastGood = new LastGood(instance);
+        lastGood = new LastGoodConfig(instance);
         trials = new Trials(background, instance, lastGood::inForce, this::trialEnded);
         report = new ConfigReport(trials, lastGood, running, instance.programs(), role);
-        SyncSetting sync = new SyncSetting(instance, ordered, running, bootstrapping);
-        contents = new Contents(instance, ordered, trials, lastGood, sync, report);
-        StreamLogin login = new StreamLogin(background, instance, sql, running, this::rewriteSoon);
+        SynchronousNamesSetting sync = new SynchronousNamesSetting(instance, ordered, running, bootstrapping);
+        renderer = new ConfigRenderer(instance, ordered, trials, lastGood, sync, report);
+        ReplicationLoginChange login = new ReplicationLoginChange(background, instance, sql, running, this::rewriteSoon);
         standby = new StandbySettings(instance, role, trials, login);
-        heldBack = new HeldBackCommits(instance);
+        commitGuard = new UnconfirmedCommitGuard(instance);
         writer = new ConfigWriter(instance, sql, state);
         attempts = new StartAttempts(lastGood, instance.programs(), bootstrapping);
         restart = new RestartCheck(instance, unwritable, sql, trials, role);
@@ -137,7 +137,7 @@ public final class Configuration implements AutoCloseable {
 
     // Starts.
 
-    /// One attempt to start the server. It calls [#writeForStart] or [#writeAsLeft].
+    /// One attempt to start the server. It calls [#writeForStart] or [#writeKeepingRecoverySettings].
     public interface Start {
         TaskResult attempt() throws InterruptedException;
     }
@@ -150,7 +150,7 @@ public final class Configuration implements AutoCloseable {
     public TaskResult startOrFallBack(boolean crashed, Start start) throws InterruptedException {
         if (!trials.submit(ordered.cluster())
                 && !(crashed && trials.verdict(role.current()) != null)) {
-            trials.awaitVerdict(Deadline.after(instance.time(), TRIAL_WAIT));
+            trials.awaitResult(Deadline.after(instance.time(), TRIAL_WAIT));
         }
         TaskResult result = attempts.run(start);
         if (result instanceof TaskResult.Failed
@@ -168,69 +168,69 @@ public final class Configuration implements AutoCloseable {
             MemberRole as, @Nullable RecoverySettings recovery, boolean isStandby)
             throws IOException, InterruptedException {
         try (ConfigEdit _ = edit()) {
-            contents.serverRuns(PgVersion.UNKNOWN);
-            ControlFile.Read read =
-                    recovery == null ? null : instance.control().readAll(Binaries.QUICK);
-            Content content = contents.of(as, recovery != null, read);
-            if (recovery != null && !isStandby && recovery.endsByItself()) {
-                content = content.withoutHotStandby();
+            renderer.setRunningVersion(PgVersion.UNKNOWN);
+            ControlFile.ControlFileContent read =
+                    recovery == null ? null : instance.control().readAll(Binaries.SHORT_TIMEOUT);
+            RenderedConfig rendered = renderer.render(as, recovery != null, read);
+            if (recovery != null && !isStandby && recovery.promotesAutomatically()) {
+                rendered = rendered.withoutHotStandby();
             }
             RecoverySettings targeted =
                     isStandby && recovery != null && read != null
                             ? target.forStart(trials.usable(recovery), read.control())
                             : recovery;
-            writer.writeMarks(targeted, isStandby, content.version());
+            writer.writeRecoverySignals(targeted, isStandby, rendered.version());
             writer.removeSyncOverride();
             if (isStandby) {
-                heldBack.beforeStart(content, role.upstream(), read);
+                commitGuard.beforeStart(rendered, role.upstream(), read);
             }
-            return launchWith(content, targeted);
+            return writeForLaunch(rendered, targeted);
         }
     }
 
     /// Writes only the parameters. Keeps the recovery settings left by a bootstrap script.
-    public Parameters writeAsLeft() throws IOException, InterruptedException {
+    public Parameters writeKeepingRecoverySettings() throws IOException, InterruptedException {
         try (ConfigEdit _ = edit()) {
-            contents.serverRuns(PgVersion.UNKNOWN);
-            Content content = contents.of(MemberRole.REPLICA, true);
-            heldBack.beforeStart(content, null, null);
+            renderer.setRunningVersion(PgVersion.UNKNOWN);
+            RenderedConfig rendered = renderer.render(MemberRole.REPLICA, true);
+            commitGuard.beforeStart(rendered, null, null);
             // The WAL may require higher limits than the server had at the time of the backup.
-            return launchWith(
-                    bootstrapping.getAsBoolean() ? content.withoutHotStandby() : content,
-                    standby.present());
+            return writeForLaunch(
+                    bootstrapping.getAsBoolean() ? rendered.withoutHotStandby() : rendered,
+                    standby.currentSettings());
         }
     }
 
     /// Writes the files, and resets the state that was recorded for the previous server process.
-    private Parameters launchWith(Content content, @Nullable RecoverySettings recovery)
+    private Parameters writeForLaunch(RenderedConfig rendered, @Nullable RecoverySettings recovery)
             throws IOException {
-        Fallback fallback = content.choice().fallback();
+        Fallback fallback = rendered.choice().fallback();
         if (fallback == null) {
-            writer.write(content, recovery);
+            writer.write(rendered, recovery);
         } else {
             actions.perform(
                     Action.START_WITH_PREVIOUS_VALUES,
                     "with the new ones " + fallback.reason(),
                     () -> {
-                        writer.write(content, recovery);
+                        writer.write(rendered, recovery);
                         return List.of(ServerConfig.paths(fallback.settings()));
                     });
         }
-        lastGood.launches();
-        if (!content.choice().withheld().isEmpty()) {
+        lastGood.recordLaunch();
+        if (!rendered.choice().withheld().isEmpty()) {
             // Only the running server can show which of the withheld settings are pending a
             // restart.
             state.requestRewrite();
         }
-        state.serverStarts(content.parameters().raised());
+        state.serverStarts(rendered.parameters().raised());
         restart.serverStarts();
         boolean _ = rewrites.observed(FILES, null);
-        return content.parameters();
+        return rendered.parameters();
     }
 
     /// Called when a start has completed.
     public void started() {
-        lastGood.started();
+        lastGood.recordStarted();
     }
 
     /// Saves copies of the configuration files in the data directory, so that a clone includes
@@ -245,16 +245,16 @@ public final class Configuration implements AutoCloseable {
     }
 
     /// Removes the recovery settings of a custom bootstrap method.
-    public void becomeOrdinary() throws InterruptedException {
+    public void removeRecoverySettings() throws InterruptedException {
         try {
-            writer.writeMarks(null, false, instance.programs().version());
+            writer.writeRecoverySignals(null, false, instance.programs().version());
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Could not remove the recovery settings: {0}",
                     e.toString());
         }
-        catchUp();
+        applyPending();
     }
 
     // Restarts.
@@ -268,7 +268,7 @@ public final class Configuration implements AutoCloseable {
         boolean _ = awaitInstalled(Deadline.after(instance.time(), TRIAL_WAIT));
         return restartObstacle()
                 .or(() -> trials.failure(role.current()))
-                .or(() -> trials.futility(role.current(), state.pendingRestart()));
+                .or(() -> trials.rejectedPendingChange(role.current(), state.pendingRestart()));
     }
 
     /// Returns why the running server certainly cannot restart; empty if no such reason is known.
@@ -277,13 +277,13 @@ public final class Configuration implements AutoCloseable {
             return Optional.empty();
         }
         // The files may still contain settings that have since been corrected.
-        catchUp();
+        applyPending();
         return restart.check();
     }
 
     /// Ends the fallback, so that the next start tries the new settings again.
-    public void retryFallback() {
-        lastGood.use(null);
+    public void clearFallback() {
+        lastGood.setFallback(null);
     }
 
     /// Returns why the server runs with previous settings; null if it does not.
@@ -314,7 +314,7 @@ public final class Configuration implements AutoCloseable {
             return OrderResult.DONE;
         }
         if (assumed.isPrimary()) {
-            role.followsNobody();
+            role.clearSource();
         }
         return install(by, false);
     }
@@ -330,17 +330,17 @@ public final class Configuration implements AutoCloseable {
 
     /// Takes over a server that was running before this manager started. Runs `on_start` for it
     /// before any other callback.
-    public void join() {
-        if (!callbacks.knowServer() && isInService()) {
+    public void adoptRunningServer() {
+        if (!callbacks.hasAnnouncedRole() && isInService()) {
             changeRole(
                     instance.data().hasRecoverySignal() ? MemberRole.REPLICA : MemberRole.PRIMARY);
         }
     }
 
     /// Sets whether `hot_standby_feedback` must be on, which a standby with logical slots needs.
-    public void needFeedback(boolean needed) throws InterruptedException {
+    public void setFeedbackNeeded(boolean needed) throws InterruptedException {
         if (ordered.needFeedback(needed)) {
-            catchUp();
+            applyPending();
         }
     }
 
@@ -348,7 +348,7 @@ public final class Configuration implements AutoCloseable {
     /// logical consumers wait for the other standbys instead. Returns immediately.
     ///
     /// @see OrderedSettings#slotsBehind
-    public void passOver(List<String> slotsBehind) {
+    public void excludeLaggingSlots(List<String> slotsBehind) {
         if (!slotsBehind.equals(ordered.slotsBehind())) {
             ordered.useSlotsBehind(slotsBehind);
             rewriteSoon();
@@ -360,21 +360,21 @@ public final class Configuration implements AutoCloseable {
     /// Locks the files for an edit, and waits if another thread is writing them.
     public ConfigEdit edit() throws InterruptedException {
         writer.lock.lockInterruptibly();
-        return new ConfigEdit(instance.data(), role, state, contents, standby, heldBack, writer);
+        return new ConfigEdit(instance.data(), role, state, renderer, standby, commitGuard, writer);
     }
 
     /// Records the result of a successful probe, and requests a rewrite if the files no longer suit
     /// the server.
-    public void answered(SqlProbe.Facts facts) {
+    public void onProbe(SqlProbe.Facts facts) {
         loadedAt = facts.loadedAt();
         PgVersion version = new PgVersion(facts.version());
-        contents.serverRuns(version);
-        Content content = writer.written();
+        renderer.setRunningVersion(version);
+        RenderedConfig rendered = writer.written();
         boolean otherRelease =
-                content != null
-                        && content.version().major() == version.major()
-                        && !content.version().equals(version);
-        if (heldBack.answered(facts) || otherRelease) {
+                rendered != null
+                        && rendered.version().major() == version.major()
+                        && !rendered.version().equals(version);
+        if (commitGuard.onProbe(facts) || otherRelease) {
             state.requestRewrite();
         }
     }
@@ -412,20 +412,20 @@ public final class Configuration implements AutoCloseable {
     }
 
     /// Applies pending configuration to a server that has just become ready or changed its role.
-    public void catchUp() throws InterruptedException {
-        catchUp(false);
+    public void applyPending() throws InterruptedException {
+        applyPending(false);
     }
 
     /// Restores the configured WAL retention when no more WAL waits for the archive.
-    public void releaseWal() {
-        Content content = writer.written();
-        if (content != null && content.keepsWal()) {
+    public void restoreWalRetention() {
+        RenderedConfig rendered = writer.written();
+        if (rendered != null && rendered.keepsWal()) {
             rewriteSoon();
         }
     }
 
     /// Requests a reload and a new trial, because the files may have changed.
-    public void readFilesAgain() {
+    public void requestReloadAndTrial() {
         state.requestReload();
         trials.repeat();
     }
@@ -453,7 +453,7 @@ public final class Configuration implements AutoCloseable {
         try {
             Set<String> published = new HashSet<>(state.pendingRestart().reasons().keySet());
             published.removeAll(RecoverySettings.NAMES);
-            if (!published.equals(differing().reasons().keySet())) {
+            if (!published.equals(differingParameters().reasons().keySet())) {
                 rewriteSoon();
             }
             comparedAt = loaded;
@@ -463,12 +463,12 @@ public final class Configuration implements AutoCloseable {
     }
 
     /// Returns the parameters whose running value differs from the wanted one.
-    private PendingRestart differing() throws SQLException {
-        Content content = writer.written();
-        return content == null
+    private PendingRestart differingParameters() throws SQLException {
+        RenderedConfig rendered = writer.written();
+        return rendered == null
                 ? PendingRestart.NONE
                 : running.pending(
-                        content.choice().wanted().parameters(), content.choice().withheld());
+                        rendered.choice().wanted().parameters(), rendered.choice().withheld());
     }
 
     private void rewriteSoon() {
@@ -480,7 +480,7 @@ public final class Configuration implements AutoCloseable {
     private void trialEnded(boolean installs) throws InterruptedException {
         if (installs) {
             state.requestRewrite();
-            catchUp(true);
+            applyPending(true);
         } else if (trials.failure(role.current()).isPresent() && isInService()) {
             restart.check();
         } else if (isInService()) {
@@ -490,7 +490,7 @@ public final class Configuration implements AutoCloseable {
         changed.run();
     }
 
-    private void catchUp(boolean notifyCallback) throws InterruptedException {
+    private void applyPending(boolean notifyCallback) throws InterruptedException {
         if (!isInService()) {
             return;
         }
@@ -508,21 +508,21 @@ public final class Configuration implements AutoCloseable {
     private OrderResult install(Deadline by, boolean notifyCallback) throws InterruptedException {
         try (ConfigEdit edit = edit()) {
             ConfigEdit.Written written = edit.rewrite();
-            removeHarmlessOverride(written.parameters());
-            if (edit.isUnread()) {
+            removeInactiveSyncOverride(written.parameters());
+            if (edit.needsReload()) {
                 edit.reload(by);
                 if (notifyCallback) {
                     callbacks.reloaded(written.role());
                 }
             }
-            Map<String, PendingRestart.Change> reasons = new TreeMap<>(differing().reasons());
+            Map<String, PendingRestart.Change> reasons = new TreeMap<>(differingParameters().reasons());
             RecoverySettings recovery = written.recovery();
             if (recovery != null && role.upstream() != null) {
                 reasons.putAll(running.pending(recovery).reasons());
             }
             PendingRestart pending = new PendingRestart(reasons);
-            state.compared(pending);
-            lastGood.running(pending);
+            state.recordPendingRestart(pending);
+            lastGood.recordRunning(pending);
             restart.check();
             boolean _ = rewrites.observed(FILES, null);
             return OrderResult.DONE;
@@ -537,7 +537,7 @@ public final class Configuration implements AutoCloseable {
 
     /// Removes an `ALTER SYSTEM` override of `synchronous_standby_names` that is not in effect yet,
     /// before the next reload activates it.
-    private void removeHarmlessOverride(Parameters parameters) throws IOException {
+    private void removeInactiveSyncOverride(Parameters parameters) throws IOException {
         try {
             if (running.synchronousNames()
                     .equals(parameters.values().get(Parameters.SYNCHRONOUS_STANDBY_NAMES))) {
@@ -561,7 +561,7 @@ public final class Configuration implements AutoCloseable {
         return report.check(
                 candidate,
                 cluster,
-                ConfigEdit.fitting(role.current(), instance.data().hasRecoverySignal()));
+                ConfigEdit.effectiveRole(role.current(), instance.data().hasRecoverySignal()));
     }
 
     /// Waits until the trials in progress have ended and their result is installed.

@@ -2,7 +2,7 @@ package io.tamada.pg.config;
 
 import io.tamada.ha.model.Finding;
 import io.tamada.pg.server.ServerAlarms;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -21,7 +21,7 @@ final class PreloadedLibraries {
     /// Lists the libraries in the current configuration files, each with the paths that the server
     /// searches. The agent checks the paths itself, because before version 11 the server cannot
     /// access files outside its data directory. No library is loaded, since loading runs its code.
-    private static final String PLACES =
+    private static final String LIBRARY_PATHS =
             """
             WITH wanted AS (
                 SELECT setting FROM pg_file_settings
@@ -46,7 +46,7 @@ final class PreloadedLibraries {
     /// Checks whether the running server would restart with its current files.
     ///
     /// @return nothing if no library is known to be missing, otherwise the problem and its remedy
-    static Optional<Finding> missing(KeptSession sql, Path dataDir) {
+    static Optional<Finding> missing(PersistentSession sql, Path dataDir) {
         Map<String, Boolean> found;
         try {
             found = sql.call(connection -> found(dataDir, connection));
@@ -74,10 +74,10 @@ final class PreloadedLibraries {
             throws SQLException {
         Map<String, Boolean> found = new LinkedHashMap<>();
         try (Statement statement = connection.createStatement();
-                ResultSet places = statement.executeQuery(PLACES)) {
-            while (places.next()) {
-                boolean there = Files.isRegularFile(dataDir.resolve(places.getString(2)));
-                found.merge(places.getString(1), there, Boolean::logicalOr);
+                ResultSet paths = statement.executeQuery(LIBRARY_PATHS)) {
+            while (paths.next()) {
+                boolean exists = Files.isRegularFile(dataDir.resolve(paths.getString(2)));
+                found.merge(paths.getString(1), exists, Boolean::logicalOr);
             }
         }
         return found;

@@ -5,7 +5,7 @@ import io.tamada.pg.config.trial.Trials;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -21,14 +21,14 @@ final class RestartCheck {
 
     private final PgInstance instance;
     private final Supplier<Optional<Finding>> unwritable;
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final Trials trials;
     private final ServerRole role;
 
     RestartCheck(
             PgInstance instance,
             Supplier<Optional<Finding>> unwritable,
-            KeptSession sql,
+            PersistentSession sql,
             Trials trials,
             ServerRole role) {
         this.instance = instance;

@@ -9,7 +9,7 @@ import io.tamada.pg.server.ServerStatus;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.settings.RunningValue;
 import io.tamada.pg.sql.ConnInfo;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Pgpass;
 import io.tamada.pg.sql.RequiredStandbys;
@@ -35,9 +35,9 @@ final class RunningParameters {
     private static final int NAME_BYTES_MAX = 63;
 
     private final PgInstance instance;
-    private final KeptSession sql;
+    private final PersistentSession sql;
 
-    RunningParameters(PgInstance instance, KeptSession sql) {
+    RunningParameters(PgInstance instance, PersistentSession sql) {
         this.instance = instance;
         this.sql = sql;
     }
@@ -102,10 +102,10 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
                 // The command line overrides the file, so the server does not report these as
                 // pending. For all others, trust the server: -1, for example, may resolve to the
                 // running value.
-                boolean unseen =
+                boolean unreported =
                         unwritten.contains(name) || ControlledParameter.names().contains(name);
                 boolean differs =
-                        !unseen
+                        !unreported
                                 ? r.getBoolean("pending")
                                 : value == null
                                         ? r.getBoolean("set_by_file")
@@ -155,7 +155,7 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
         }
         Map<String, PendingRestart.Change> reasons = new TreeMap<>();
         String wanted = recovery.parameters().getOrDefault("restore_command", "");
-        String present = inForce("restore_command");
+        String present = currentValue("restore_command");
         if (!new RestoreGate(instance.data()).wrap(wanted).equals(present)) {
             // The command may contain a key.
             reasons.put("restore_command", new PendingRestart.Change("?", "?"));
@@ -170,7 +170,7 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
     boolean follows(RecoverySettings recovery) throws SQLException {
         for (String name : List.of("primary_conninfo", "primary_slot_name")) {
             String wanted = recovery.parameters().getOrDefault(name, "");
-            String present = inForce(name);
+            String present = currentValue(name);
             // A different password file with the same content, or different keepalive settings, do
             // not justify a restart.
             String passfile = ConnInfo.value(present, "passfile");
@@ -185,7 +185,7 @@ WHERE context = 'postmaster' AND name <> 'data_directory' AND name <> 'config_fi
         return true;
     }
 
-    private String inForce(String name) throws SQLException {
+    private String currentValue(String name) throws SQLException {
         return instance.data().version().atLeast(120_000)
                 ? String.valueOf(sql.one("SELECT current_setting('" + name + "')"))
                 : instance.files().recoverySetting(name);

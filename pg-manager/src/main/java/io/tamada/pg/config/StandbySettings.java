@@ -16,9 +16,9 @@ final class StandbySettings {
     private final PgInstance instance;
     private final ServerRole role;
     private final Trials trials;
-    private final StreamLogin login;
+    private final ReplicationLoginChange login;
 
-    StandbySettings(PgInstance instance, ServerRole role, Trials trials, StreamLogin login) {
+    StandbySettings(PgInstance instance, ServerRole role, Trials trials, ReplicationLoginChange login) {
         this.instance = instance;
         this.role = role;
         this.trials = trials;
@@ -27,7 +27,7 @@ final class StandbySettings {
 
     /// Returns the recovery settings for the known upstream. If an earlier agent started the
     /// server, the upstream is unknown, and the settings in `postgresql.conf` are kept.
-    RecoverySettings present() throws InterruptedException {
+    RecoverySettings currentSettings() throws InterruptedException {
         ServerRole.Source source = role.source();
         if (source != null) {
             return following(source.upstream(), source.leading());

@@ -14,11 +14,11 @@ final class StartAttempts {
 
     private static final System.Logger LOG = System.getLogger(Configuration.class.getName());
 
-    private final LastGood lastGood;
+    private final LastGoodConfig lastGood;
     private final Programs programs;
     private final BooleanSupplier bootstrapping;
 
-    StartAttempts(LastGood lastGood, Programs programs, BooleanSupplier bootstrapping) {
+    StartAttempts(LastGoodConfig lastGood, Programs programs, BooleanSupplier bootstrapping) {
         this.lastGood = lastGood;
         this.programs = programs;
         this.bootstrapping = bootstrapping;
@@ -53,12 +53,12 @@ final class StartAttempts {
         Fallback before = lastGood.fallback();
         TaskResult result = null;
         try {
-            lastGood.use(fallback);
+            lastGood.setFallback(fallback);
             result = start.attempt();
             return result;
         } finally {
             if (result == null || result instanceof TaskResult.Failed) {
-                lastGood.use(before);
+                lastGood.setFallback(before);
             }
         }
     }

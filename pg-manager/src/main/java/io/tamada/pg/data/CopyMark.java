@@ -24,7 +24,7 @@ record CopyMark(DataDirectory data) {
 
     /// Sets the mark if the data has the label of a backup. Call this before a start, because
     /// PostgreSQL then renames `backup_label`.
-    void keep() throws IOException {
+    void setIfBackup() throws IOException {
         if (BackupLabel.isBackup(data)) {
             set();
         }

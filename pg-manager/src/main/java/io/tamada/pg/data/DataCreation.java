@@ -41,7 +41,7 @@ public final class DataCreation {
 
     /// Returns whether a probe has found no data since the last call or since data was last
     /// created, and resets that flag.
-    boolean takeSeenEmpty() {
+    boolean getAndClearSeenEmpty() {
         return seenEmpty.getAndSet(false);
     }
 
@@ -69,21 +69,21 @@ public final class DataCreation {
     }
 
     /// @param resumed the intent of the interrupted bootstrap that is resumed; null for none
-    synchronized void bootstrapBegins(@Nullable Intent resumed) {
+    synchronized void beginBootstrap(@Nullable Intent resumed) {
         state = new State(state.filling(), true, resumed);
     }
 
-    synchronized void bootstrapEnds() {
+    synchronized void endBootstrap() {
         state = new State(state.filling(), false, state.created());
     }
 
-    void fillBegins() {
+    void beginFilling() {
         synchronized (directory) {
             filling(true);
         }
     }
 
-    void fillEnds() {
+    void endFilling() {
         seenEmpty.set(false);
         filling(false);
     }
@@ -92,7 +92,7 @@ public final class DataCreation {
         state = new State(filling, state.bootstrapping(), state.created());
     }
 
-    synchronized void hasCreated(Intent data) {
+    synchronized void recordCreated(Intent data) {
         state = new State(state.filling(), state.bootstrapping(), data);
     }
 

@@ -104,7 +104,7 @@ final class DataRemoval {
 
     private static void unlinkShared(Path path, Runnable deleted) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            FileTrees.each(path, entry -> unlinkShared(entry, deleted));
+            FileTrees.forEachEntry(path, entry -> unlinkShared(entry, deleted));
         } else if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
                 && (Integer) Files.getAttribute(path, "unix:nlink") > 1) {
             Files.delete(path);
@@ -205,7 +205,7 @@ final class DataRemoval {
         if (data.isEmpty()) {
             return List.of();
         }
-        Path aside = Files.move(data.root(), freeName(data.root(), SideFile.FAILED_BOOTSTRAP));
+        Path aside = Files.move(data.root(), unusedName(data.root(), SideFile.FAILED_BOOTSTRAP));
         LOG.log(
                 System.Logger.Level.WARNING,
                 "Moved the data of the failed bootstrap to {0}",
@@ -247,7 +247,7 @@ final class DataRemoval {
 
     /// Moves entries of a directory to `NAME.kept`, `NAME.kept.2` and so on, and returns that
     /// directory.
-    static Path keep(Path directory, List<Path> entries, Path name) throws IOException {
+    static Path moveToKeptDirectory(Path directory, List<Path> entries, Path name) throws IOException {
         Path aside = moveEntries(name, entries, SideFile.IN_THE_WAY);
         LOG.log(
                 System.Logger.Level.WARNING,
@@ -265,7 +265,7 @@ final class DataRemoval {
         }
         Path aside =
                 Files.createDirectory(
-                        freeName(directory, kind),
+                        unusedName(directory, kind),
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString("rwx------")));
         for (Path entry : entries) {
@@ -282,7 +282,7 @@ final class DataRemoval {
         boolean copied = (directory && Files.exists(to)) || !tryRename(from, to);
         if (copied && directory) {
             DurableFiles.createDirectories(to, Files.getPosixFilePermissions(from));
-            FileTrees.each(from, entry -> moveTree(entry, to.resolve(entry.getFileName())));
+            FileTrees.forEachEntry(from, entry -> moveTree(entry, to.resolve(entry.getFileName())));
         } else if (copied) {
             // `Files.move` would delete the original before the copy is on disk.
             Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
@@ -306,7 +306,7 @@ final class DataRemoval {
         }
     }
 
-    private static Path freeName(Path directory, SideFile kind) {
+    private static Path unusedName(Path directory, SideFile kind) {
         int number = 1;
         while (Files.exists(numbered(directory, kind, number), LinkOption.NOFOLLOW_LINKS)) {
             number++;

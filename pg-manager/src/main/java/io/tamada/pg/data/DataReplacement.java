@@ -30,21 +30,21 @@ public final class DataReplacement {
     private Intent intent;
 
     /// Whether the content is moved aside instead of being deleted.
-    private boolean spares;
+    private boolean preserveContent;
 
     /// The tablespace locations that were empty before the tool ran.
-    private List<Path> vacant = List.of();
+    private List<Path> emptyTablespaces = List.of();
 
     /// @param checked must already have included the data directory when the intent was created
-    /// @param spares whether the content may be an operator's data
+    /// @param preserveContent whether the content may be an operator's data
     DataReplacement(
             DataStore store,
             Programs programs,
             DataWriters writers,
             CheckedDirectories checked,
             Intent intent,
-            boolean spares) {
-        this.spares = spares;
+            boolean preserveContent) {
+        this.preserveContent = preserveContent;
         this.store = store;
         this.programs = programs;
         this.writers = writers;
@@ -82,22 +82,22 @@ public final class DataReplacement {
             throws IOException, InterruptedException {
         Path target = Mounts.target(data.root());
         // A volume that the method mounts itself is part of its result, so no location is recorded.
-        String place = mounts ? "" : IntentFile.place(data.root());
+        String place = mounts ? "" : IntentFile.mountLocation(data.root());
         checked.verify();
-        store.methodRuns(place);
+        store.recordMethodStart(place);
         boolean succeeded = false;
         try {
-            CommandResult result = watched(method, mounts);
+            CommandResult result = runChecked(method, mounts);
             succeeded = result.succeeded();
             return result;
         } finally {
             if (!succeeded && !target.equals(Mounts.target(data.root()))) {
                 // Someone else may have pointed the link to valuable data.
-                checked.disown(data.root());
+                checked.markChanged(data.root());
             }
-            if (isDisplaced()) {
+            if (havePathsChanged()) {
                 // Write the note again, because the new volume may hide the first one.
-                store.methodRuns(place);
+                store.recordMethodStart(place);
             } else if (!succeeded) {
                 // Write the intent again, in case the method has replaced the directory with a new
                 // one.
@@ -106,21 +106,21 @@ public final class DataReplacement {
         }
     }
 
-    private CommandResult watched(Command method, boolean mounts)
+    private CommandResult runChecked(Command method, boolean mounts)
             throws IOException, InterruptedException {
         if (!mounts) {
             return writers.run(method, checked);
         }
         CommandResult result = writers.run(method);
         if (result.succeeded()) {
-            checked.renew();
+            checked.acceptCurrent();
         }
         checked.verify();
         return result;
     }
 
     /// Whether a path now leads to a different directory than when this attempt began.
-    boolean isDisplaced() {
+    boolean havePathsChanged() {
         return checked.hasChanged();
     }
 
@@ -130,8 +130,8 @@ public final class DataReplacement {
 
     /// Allows the content to be deleted even if it has a control file, because an operator has
     /// requested reinit.
-    public void deletesAnyCluster() {
-        spares = false;
+    public void allowDeletingAnyCluster() {
+        preserveContent = false;
     }
 
     /// Empties the data directory for a tool that will also write to the given directories. Those
@@ -141,11 +141,11 @@ public final class DataReplacement {
         checked.add(wal);
         checked.add(tablespaces);
         startInPlace();
-        store.empty(intent, checked, why);
-        vacant = empty(Stream.concat(tablespaces.stream(), intent.tablespaceLinks().stream()));
+        store.deleteContent(intent, checked, why);
+        emptyTablespaces = emptyOnes(Stream.concat(tablespaces.stream(), intent.tablespaceLinks().stream()));
         intent =
                 intent.covering(
-                        empty(Stream.concat(wal.stream(), intent.walLinks().stream())), vacant);
+                        emptyOnes(Stream.concat(wal.stream(), intent.walLinks().stream())), emptyTablespaces);
         checked.verify();
         store.begin(intent);
     }
@@ -154,16 +154,16 @@ public final class DataReplacement {
     /// files. Files that may be an operator's data are moved aside first.
     public void startInPlace() throws IOException {
         checked.verify();
-        if (spares) {
+        if (preserveContent) {
             // Move them first, because the new intent would cover their control file and so allow
             // their deletion.
             store.moveClusterAside(intent);
-            spares = false;
+            preserveContent = false;
         }
         store.begin(intent);
     }
 
-    private static List<Path> empty(Stream<Path> directories) throws IOException {
+    private static List<Path> emptyOnes(Stream<Path> directories) throws IOException {
         List<Path> empty = new ArrayList<>();
         for (Path directory : directories.toList()) {
             if (directory.isAbsolute() && DataDirectory.isEmpty(directory)) {
@@ -178,13 +178,13 @@ public final class DataReplacement {
     public void abandon(String why) throws IOException {
         if (data.hasData()) {
             // A backup of another version has its own subdirectory in each tablespace.
-            store.empty(
+            store.deleteContent(
                     Intent.of(intent.kind(), data.version().majorText(), Map.of())
-                            .covering(List.of(), vacant),
+                            .covering(List.of(), emptyTablespaces),
                     checked,
                     why);
         }
-        store.empty(intent, checked, why);
+        store.deleteContent(intent, checked, why);
         intent = Intent.of(intent.kind(), intent.version(), intent.links());
         store.keepOnlyLinks(intent.version(), intent.links());
     }

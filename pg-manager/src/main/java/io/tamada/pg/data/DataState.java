@@ -27,7 +27,7 @@ public sealed interface DataState {
 
     /// The directory has part of a cluster, and no recorded intent explains it. Its content is
     /// replaced only on an operator's request.
-    record Remains(String problem) implements DataState {}
+    record PartialCluster(String problem) implements DataState {}
 
     /// A clone or a bootstrap has not finished writing the directory. The agent may delete the
     /// content.
@@ -36,7 +36,7 @@ public sealed interface DataState {
     /// The directory has a cluster that a killed replica or bootstrap method may have written,
     /// although no recorded intent covers it. The data may also be valuable, so it is neither
     /// started nor deleted.
-    record Doubtful(String problem) implements DataState {}
+    record UnverifiedCluster(String problem) implements DataState {}
 
     /// A bootstrap method has written the data, but recovery and `post_bootstrap` have not
     /// finished.
@@ -48,7 +48,7 @@ public sealed interface DataState {
     record HalfRewound() implements DataState {}
 
     /// The directory has a cluster that can be started.
-    record Whole() implements DataState {}
+    record CompleteCluster() implements DataState {}
 
     static DataState read(ServerSettings settings) {
         DataDirectory data = new DataDirectory(settings.dataDir);
@@ -70,8 +70,8 @@ public sealed interface DataState {
         if (data.hasData()) {
             Path note = intents.unfinishedMethod();
             return note == null
-                    ? new Whole()
-                    : new Doubtful(
+                    ? new CompleteCluster()
+                    : new UnverifiedCluster(
                             "%s may hold the result of a replica or bootstrap method that did not finish (one that mounts a volume needs mounts_data): reinitialize this member, or delete %s if the data is complete"
                                     .formatted(data.root(), note));
         }
@@ -79,9 +79,9 @@ public sealed interface DataState {
             if (data.isEmpty()) {
                 return new Empty();
             }
-            List<Path> foreign = data.hasRemains() ? List.of() : data.foreignEntries();
+            List<Path> foreign = data.hasClusterFiles() ? List.of() : data.foreignEntries();
             return foreign.isEmpty()
-                    ? new Remains(data.incompleteness() + ". It was not changed")
+                    ? new PartialCluster(data.whyIncomplete() + ". It was not changed")
                     : new Foreign(
                             "%s contains files that do not belong to PostgreSQL, such as %s: set postgresql.data_dir to another path, or move the files away"
                                     .formatted(data.root(), foreign.getFirst().getFileName()));
@@ -107,10 +107,10 @@ public sealed interface DataState {
                     case Filling(boolean byBootstrap) ->
                             interrupted.formatted(byBootstrap ? "bootstrap" : "clone");
                     case HalfRewound _ -> interrupted.formatted("rewind");
-                    case Doubtful(String problem) -> problem;
-                    case Remains(String problem) -> problem;
+                    case UnverifiedCluster(String problem) -> problem;
+                    case PartialCluster(String problem) -> problem;
                     case Foreign(String problem) -> problem;
-                    case Empty _, Unreadable _, Recovering _, Whole _ -> null;
+                    case Empty _, Unreadable _, Recovering _, CompleteCluster _ -> null;
                 };
         return Optional.ofNullable(message)
                 .map(text -> AlarmCode.DATA_DIRECTORY_UNUSABLE.finding(text, ""));

@@ -103,16 +103,16 @@ public final class DataStore {
     }
 
     /// Returns the probe result for a directory without data that can be started; null if it has
-    /// such data. Data that appears after this result is [not replaced][#hasAppeared].
-    public LocalPostgres.@Nullable NoData absence() {
+    /// such data. Data that appears after this result is [not replaced][#hasDataAppeared].
+    public LocalPostgres.@Nullable NoData noDataResult() {
         DataState state = state();
         if (data.hasData()
-                && !(state instanceof DataState.Filling || state instanceof DataState.Doubtful)) {
+                && !(state instanceof DataState.Filling || state instanceof DataState.UnverifiedCluster)) {
             return null;
         }
         creation.seenEmpty();
         return new LocalPostgres.NoData(
-                state instanceof DataState.Doubtful(String problem)
+                state instanceof DataState.UnverifiedCluster(String problem)
                         ? problem
                         : replacementObstacle(state).map(Finding::text).orElse(null));
     }
@@ -128,11 +128,11 @@ public final class DataStore {
             case DataState.Empty _, DataState.Filling _ -> Optional.empty();
             case DataState.Unreadable(String problem) -> Optional.of(unusable(problem));
             case DataState.Foreign(String problem) -> Optional.of(unusable(problem));
-            case DataState.Remains(String problem) -> Optional.of(unusable(problem));
-            case DataState.Doubtful _,
+            case DataState.PartialCluster(String problem) -> Optional.of(unusable(problem));
+            case DataState.UnverifiedCluster _,
                     DataState.Recovering _,
                     DataState.HalfRewound _,
-                    DataState.Whole _ ->
+                    DataState.CompleteCluster _ ->
                     Optional.of(
                             unusable(
                                     "data directory "
@@ -189,7 +189,7 @@ public final class DataStore {
     /// Returns why the data is still changing, although this agent runs no task; empty if it is
     /// not.
     public Optional<Finding> otherWriter() {
-        return orphans.on();
+        return orphans.obstacle();
     }
 
     /// Returns the operation that the policy must resume or repair.
@@ -228,8 +228,8 @@ public final class DataStore {
     /// Prepares the start of a server. The intent of an earlier operation is removed, because data
     /// that a server has changed is no longer its leftover.
     public void beforeStart() throws IOException {
-        serverRuns();
-        closeToOthers();
+        onServerRunning();
+        restrictPermissions();
         try {
             // A rewind may have finished without its agent.
             hostFiles.restoreUnlessRenewed();
@@ -243,13 +243,13 @@ public final class DataStore {
 
     /// Makes the additional preparations for the start of a standby.
     public void beforeStandbyStart() throws IOException, InterruptedException {
-        mark.keep();
+        mark.setIfBackup();
         RewoundWal.erase(data, instance.control(), actions, Map.of());
     }
 
     /// Removes permissions that would prevent the server from starting; a custom method may have
     /// set them. Group read access is allowed.
-    public void closeToOthers() throws IOException {
+    public void restrictPermissions() throws IOException {
         Set<PosixFilePermission> now = Files.getPosixFilePermissions(data.root());
         if (!ALLOWED.containsAll(now)) {
             Set<PosixFilePermission> narrowed = EnumSet.copyOf(now);
@@ -260,7 +260,7 @@ public final class DataStore {
 
     /// Removes the recorded intent, because a server runs on the data as a cluster member. A clone
     /// or bootstrap that has begun since the caller saw that server keeps its intent.
-    public void serverRuns() throws IOException {
+    public void onServerRunning() throws IOException {
         if (!creation.isBootstrapping() && !creation.isFilling()) {
             intents.delete();
         }
@@ -268,9 +268,9 @@ public final class DataStore {
 
     /// Removes the note of an unfinished replica or bootstrap method, because a server has started
     /// on the data.
-    public void serverStarted() throws IOException {
+    public void onServerStarted() throws IOException {
         if (!creation.isFilling()) {
-            intents.methodEnded();
+            intents.clearMethodNote();
         }
     }
 
@@ -278,7 +278,7 @@ public final class DataStore {
     ///
     /// @param flush the job that flushes the directory in the background, because the caller must
     ///   not wait for that
-    public void caughtUp(Job flush) {
+    public void markCaughtUp(Job flush) {
         copy = false;
         if (mark.clear()) {
             flush.request(() -> DurableFiles.sync(data.root()));
@@ -295,8 +295,8 @@ public final class DataStore {
     }
 
     public Filling filling() {
-        creation.fillBegins();
-        return creation::fillEnds;
+        creation.beginFilling();
+        return creation::endFilling;
     }
 
     /// Makes the copies for [#keepHostFiles] in advance, while the server still runs, so that it is
@@ -304,9 +304,9 @@ public final class DataStore {
     /// afterwards.
     ///
     /// @return why the certificates and keys cannot be saved; empty on success
-    public Optional<Finding> saveHostFiles() throws InterruptedException {
+    public Optional<Finding> prepareHostFileCopies() throws InterruptedException {
         try {
-            releaseHostFiles();
+            restoreHostFilesIfComplete();
             if (!state().isUnfinished()) {
                 hostFiles.prepare();
             }
@@ -327,7 +327,7 @@ public final class DataStore {
     /// Copies the member's certificates and keys out of the directory, before an operation replaces
     /// them. They are restored when the operation ends, or else before the next start.
     public void keepHostFiles() throws IOException, InterruptedException {
-        releaseHostFiles();
+        restoreHostFilesIfComplete();
         // The files that an unfinished operation has left may be truncated, or come from its
         // source.
         if (!state().isUnfinished()) {
@@ -337,8 +337,8 @@ public final class DataStore {
 
     /// Restores the files saved by [#keepHostFiles] if the data is complete, for example after a
     /// failure that has changed nothing.
-    public void releaseHostFiles() throws IOException {
-        if (state() instanceof DataState.Whole) {
+    public void restoreHostFilesIfComplete() throws IOException {
+        if (state() instanceof DataState.CompleteCluster) {
             hostFiles.restoreUnlessRenewed();
         }
     }
@@ -367,12 +367,12 @@ public final class DataStore {
                 actions.perform(
                         Action.SET_FILES_ASIDE,
                         "the directory of an interrupted clone or bootstrap has a control file, so it may hold an operator's data",
-                        () -> new Leftovers(data, intent).moveClusterAside(intents.file()));
+                        () -> new BlockingFiles(data, intent).moveClusterAside(intents.file()));
     }
 
     /// Appends a hint to a clone's error message if files that were moved aside still take up
     /// space.
-    public String withKeptFiles(String problem) {
+    public String withKeptFilesHint(String problem) {
         Path kept = SideFile.IN_THE_WAY.of(Mounts.target(data.root()));
         return Files.isDirectory(kept)
                 ? "%s; if the disk is full, move or delete the files that were set aside in %s"
@@ -400,13 +400,13 @@ public final class DataStore {
         intents.forgetLegacyTablespaces();
     }
 
-    /// See [IntentFile#methodRuns].
-    void methodRuns(String place) throws IOException {
-        intents.methodRuns(place);
+    /// See [IntentFile#recordMethodStart].
+    void recordMethodStart(String place) throws IOException {
+        intents.recordMethodStart(place);
     }
 
     /// Deletes the content of the directory, and what the intent covers outside it.
-    void empty(Intent intent, CheckedDirectories checked, String why) throws IOException {
+    void deleteContent(Intent intent, CheckedDirectories checked, String why) throws IOException {
         var _ =
                 actions.perform(
                         Action.DELETE_DATA,
@@ -431,8 +431,8 @@ public final class DataStore {
 
     /// Fixes the permissions that would prevent a restored backup or a clone from starting, and
     /// removes the trigger file that would promote it.
-    public void tidyCopy() throws IOException {
-        closeToOthers();
+    public void cleanUpCopy() throws IOException {
+        restrictPermissions();
         deleteInherited("promote");
     }
 
@@ -451,8 +451,8 @@ public final class DataStore {
 
     /// Whether a cluster has appeared in the directory since a probe found no data. Returns true
     /// only once for each such probe.
-    public boolean hasAppeared() {
-        return creation.takeSeenEmpty()
+    public boolean hasDataAppeared() {
+        return creation.getAndClearSeenEmpty()
                 && data.hasData()
                 && !(state() instanceof DataState.Filling);
     }
@@ -460,7 +460,7 @@ public final class DataStore {
     /// Returns why [#makeRoom] would fail; empty if it would not. Changes nothing.
     public Optional<Finding> roomObstacle(List<Path> directories, Intent intent)
             throws IOException {
-        return new Leftovers(data, intent).obstacle(directories);
+        return new BlockingFiles(data, intent).obstacle(directories);
     }
 
     /// Moves aside what would block a requested copy, and is not known to belong to the data.
@@ -476,13 +476,13 @@ public final class DataStore {
         return actions.perform(
                 Action.SET_FILES_ASIDE,
                 "they are in the way of the requested copy, and may be anyone's",
-                () -> new Leftovers(data, intent).moveAside(directories, covered));
+                () -> new BlockingFiles(data, intent).moveAside(directories, covered));
     }
 
     /// Accepts the copy of a method that has succeeded, even if it includes the temporary manifest
     /// of an unfinished base backup.
     public void acceptCopy() throws IOException {
-        deleteInherited(DataDirectory.UNFINISHED);
+        deleteInherited(DataDirectory.UNFINISHED_MANIFEST);
     }
 
     /// Records that a method has succeeded, so that the intent covers the new control file. If a
@@ -515,7 +515,7 @@ public final class DataStore {
         mark.set();
         sync();
         intents.delete();
-        creation.hasCreated(replacement.intent());
+        creation.recordCreated(replacement.intent());
     }
 
     /// Flushes the data with its WAL and tablespaces, after another program has written it.
@@ -536,7 +536,7 @@ public final class DataStore {
             obstacle = bootstrapObstacle(state);
         }
         if (obstacle.isEmpty()) {
-            creation.bootstrapBegins(resumes ? intents.read() : null);
+            creation.beginBootstrap(resumes ? intents.read() : null);
         }
         return obstacle;
     }
@@ -561,7 +561,7 @@ public final class DataStore {
 
     /// Moves aside the data of an interrupted method if it may be complete. It is not deleted,
     /// because there is no leader to copy it from again.
-    public void spareInterrupted() throws IOException {
+    public void setInterruptedDataAside() throws IOException {
         if (state() instanceof DataState.Filling && data.hasData()) {
             setAside(
                     intents.read(), "an interrupted bootstrap has left it, and it may be complete");
@@ -570,8 +570,8 @@ public final class DataStore {
 
     /// Call this when `initdb` or the method has ended, with any result.
     public void afterBootstrapMethod(DataReplacement replacement) throws IOException {
-        if (!replacement.isDisplaced()) {
-            creation.hasCreated(replacement.intent());
+        if (!replacement.havePathsChanged()) {
+            creation.recordCreated(replacement.intent());
             if (data.isEmpty()) {
                 // The agent may stop before it discards the attempt.
                 replacement.abandon("the bootstrap has created nothing");
@@ -594,13 +594,13 @@ public final class DataStore {
     }
 
     private int timeline() throws IOException, InterruptedException {
-        ControlData read = instance.control().read(Binaries.QUICK);
+        ControlData read = instance.control().read(Binaries.SHORT_TIMEOUT);
         return read == null ? 0 : read.latestTimeline().value();
     }
 
     public void commitBootstrap() throws IOException {
         intents.delete();
-        creation.bootstrapEnds();
+        creation.endBootstrap();
     }
 
     /// Whether the last bootstrap or clone of this agent has created data.
@@ -611,7 +611,7 @@ public final class DataStore {
     /// Moves aside the data that this agent's last bootstrap or clone has created. Never moves
     /// other data.
     public void discardCreated() throws IOException {
-        creation.bootstrapEnds();
+        creation.endBootstrap();
         setAside(creation.created(), "the bootstrap has failed");
         creation.forgetCreated();
     }
@@ -640,7 +640,7 @@ public final class DataStore {
     /// restores this host's certificates and keys. Can be repeated.
     ///
     /// @param former the position at which each timeline of the data began, before the rewind
-    public void tidyRewound(Map<Timeline, Lsn> former) throws IOException, InterruptedException {
+    public void cleanUpAfterRewind(Map<Timeline, Lsn> former) throws IOException, InterruptedException {
         if (!data.version().atLeast(110_000)) {
             // Before PostgreSQL 11, pg_rewind copies the source's slots, which would retain WAL
             // forever.
@@ -670,7 +670,7 @@ public final class DataStore {
             return false;
         }
         intents.delete();
-        releaseHostFiles();
+        restoreHostFilesIfComplete();
         return true;
     }
 
@@ -687,7 +687,7 @@ public final class DataStore {
     /// @param wal the WAL directory, which is emptied
     /// @param tables the directories from which the hard links to the other version's files are
     ///   removed
-    public void free(Path wal, List<Path> tables, String why) throws IOException {
+    public void freeOldVersion(Path wal, List<Path> tables, String why) throws IOException {
         var _ =
                 actions.perform(
                         Action.DELETE_OLD_VERSION, why, () -> DataRemoval.free(wal, tables));

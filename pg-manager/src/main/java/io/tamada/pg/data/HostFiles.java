@@ -70,13 +70,13 @@ final class HostFiles {
         return SidePlaces.ofIrreplaceable(SideFile.HOST_FILES, settings.get());
     }
 
-    private static Path incomplete(Path place) {
+    private static Path temporaryPath(Path place) {
         return place.resolveSibling("." + place.getFileName() + ".0");
     }
 
     /// Returns the directory of the saved copies; null if there is none. A directory of another
     /// user is ignored, because that user must not decide which certificate is served.
-    private @Nullable Path kept() throws IOException {
+    private @Nullable Path savedDirectory() throws IOException {
         for (Path place : places().all()) {
             if (Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS) && isOwn(place)) {
                 return place;
@@ -92,9 +92,9 @@ final class HostFiles {
     /// Makes durable copies, which are not used until [#keep] is called. The server may still be
     /// running, and may keep running if the agent is killed.
     void prepare() throws IOException, InterruptedException {
-        Set<Path> names = prepared == null && kept() == null ? names() : Set.of();
+        Set<Path> names = prepared == null && savedDirectory() == null ? names() : Set.of();
         if (!names.isEmpty()) {
-            prepared = places().write(place -> copyTo(incomplete(place), names));
+            prepared = places().write(place -> copyTo(temporaryPath(place), names));
         }
     }
 
@@ -120,7 +120,7 @@ final class HostFiles {
         prepared = null;
         try {
             if (place != null) {
-                FileTrees.delete(incomplete(place));
+                FileTrees.delete(temporaryPath(place));
             }
         } catch (IOException e) {
             LOG.log(
@@ -138,7 +138,7 @@ final class HostFiles {
         prepared = null;
         if (place != null) {
 
-            DurableFiles.move(incomplete(place), place);
+            DurableFiles.move(temporaryPath(place), place);
         }
     }
 
@@ -152,7 +152,7 @@ final class HostFiles {
     /// therefore been renewed, and is not overwritten.
     void restoreUnlessRenewed() throws IOException {
         setAsideIfOutdated();
-        Path place = kept();
+        Path place = savedDirectory();
         if (place != null) {
             long since = Math.max(modified(place), modified(data.file("global/pg_control")));
             restore(file -> modified(file) > since && isUsable(file));
@@ -163,23 +163,23 @@ final class HostFiles {
         return path.toFile().lastModified();
     }
 
-    private void restore(Predicate<Path> spared) throws IOException {
-        Path place = kept();
+    private void restore(Predicate<Path> skipped) throws IOException {
+        Path place = savedDirectory();
         if (place != null) {
-            FileTrees.each(
-                    place, entry -> copy(entry, data.root().resolve(entry.getFileName()), spared));
-            FileTrees.delete(incomplete(place));
-            DurableFiles.move(place, incomplete(place));
-            FileTrees.delete(incomplete(place));
+            FileTrees.forEachEntry(
+                    place, entry -> copy(entry, data.root().resolve(entry.getFileName()), skipped));
+            FileTrees.delete(temporaryPath(place));
+            DurableFiles.move(place, temporaryPath(place));
+            FileTrees.delete(temporaryPath(place));
         }
     }
 
     /// Moves the copies aside if someone else has started a server on the data since they were
     /// made, because the certificates may have been renewed as well.
     private void setAsideIfOutdated() throws IOException {
-        Path place = kept();
+        Path place = savedDirectory();
         if (place != null && modified(data.file("postmaster.opts")) > modified(place)) {
-            Path aside = DataRemoval.keep(place, DataDirectory.entries(place), place);
+            Path aside = DataRemoval.moveToKeptDirectory(place, DataDirectory.entries(place), place);
             Files.delete(place);
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -192,7 +192,7 @@ final class HostFiles {
     /// Returns the files to save, relative to the data directory.
     private Set<Path> names() throws IOException, InterruptedException {
         Set<Path> names = new TreeSet<>();
-        if (DataDirectory.names(data.root(), HostFiles::mayBeOfHost).isEmpty()) {
+        if (DataDirectory.names(data.root(), HostFiles::mayBeHostFile).isEmpty()) {
             return names;
         }
         for (Path path : configured()) {
@@ -218,9 +218,9 @@ final class HostFiles {
 
     /// Whether an entry of the data directory could be a certificate or a key. Most members have no
     /// such entry, and so need not run `postgres` to read their parameters.
-    private static boolean mayBeOfHost(String name) {
+    private static boolean mayBeHostFile(String name) {
         return !DataDirectory.isFilledByServer(name)
-                && !DataDirectory.isOfOneRun(name)
+                && !DataDirectory.isTransient(name)
                 && SideFile.ofEntry(name) == null
                 && !name.matches("PG_VERSION|log|.*\\.conf");
     }
@@ -258,7 +258,7 @@ final class HostFiles {
     }
 
     /// Copies durably. An existing target directory keeps its other entries.
-    private static void copy(Path from, Path to, Predicate<Path> spared) throws IOException {
+    private static void copy(Path from, Path to, Predicate<Path> skipped) throws IOException {
         if (Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS)) {
             if (!Files.isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
                 Files.deleteIfExists(to);
@@ -266,13 +266,13 @@ final class HostFiles {
                 mode.addAll(OWNER);
                 DurableFiles.createDirectories(to, mode);
             }
-            FileTrees.each(from, entry -> copy(entry, to.resolve(entry.getFileName()), spared));
+            FileTrees.forEachEntry(from, entry -> copy(entry, to.resolve(entry.getFileName()), skipped));
             return;
         }
         boolean link = Files.isSymbolicLink(from);
         if ((!link && !(Files.isRegularFile(from) && Files.isReadable(from)))
-                || isUntouched(from, to)
-                || spared.test(to)) {
+                || isIdentical(from, to)
+                || skipped.test(to)) {
             return;
         }
         try {
@@ -281,7 +281,7 @@ final class HostFiles {
             if (link || !Files.isRegularFile(to, LinkOption.NOFOLLOW_LINKS)) {
                 throw e;
             }
-            Files.deleteIfExists(incomplete(to));
+            Files.deleteIfExists(temporaryPath(to));
             overwrite(from, to);
         }
     }
@@ -297,7 +297,7 @@ final class HostFiles {
     }
 
     private static void replace(Path from, Path to, boolean link) throws IOException {
-        Path next = incomplete(to);
+        Path next = temporaryPath(to);
         Files.deleteIfExists(next);
         Files.copy(from, next, LinkOption.NOFOLLOW_LINKS);
         if (!link) {
@@ -313,7 +313,7 @@ final class HostFiles {
 
     /// Whether the target already equals the copy. It is then left alone, so that it keeps its
     /// owner; it may also be a mount point.
-    private static boolean isUntouched(Path from, Path to) throws IOException {
+    private static boolean isIdentical(Path from, Path to) throws IOException {
         if (Files.isSymbolicLink(from) || Files.isSymbolicLink(to)) {
             return Files.isSymbolicLink(from)
                     && Files.isSymbolicLink(to)

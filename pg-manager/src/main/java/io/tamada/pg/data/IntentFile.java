@@ -87,7 +87,7 @@ final class IntentFile {
                         + data.root()
                         + ". Delete this file if you replace that data by hand.");
         write(SideFile.INTENT, text.toString());
-        methodEnded();
+        clearMethodNote();
     }
 
     /// Returns the path of the intent file, or its default path if it does not exist.
@@ -128,39 +128,39 @@ final class IntentFile {
     /// intent next changes. The note is needed because the method may replace the directory, and
     /// the intent does not apply to the new one.
     ///
-    /// @param place the [#place] of the directory when the method began
-    void methodRuns(String place) throws IOException {
+    /// @param place the [#mountLocation] of the directory when the method began
+    void recordMethodStart(String place) throws IOException {
         write(SideFile.METHOD_NOTE, place);
     }
 
-    void methodEnded() throws IOException {
+    void clearMethodNote() throws IOException {
         delete(places(SideFile.METHOD_NOTE));
     }
 
     /// Returns the real path of the data directory, and its mount point on a second line.
-    static String place(Path root) {
+    static String mountLocation(Path root) {
         return Mounts.target(root) + "\n" + Mounts.of(root).point();
     }
 
-    private boolean isLateVolume(Path note) {
+    private boolean isOwnVolumeMountedLater(Path note) {
         try {
             String before = InputReader.stored(note);
             return StartRecord.read(data, settings.get().name) != null
                     && before.startsWith(Mounts.target(data.root()) + "\n")
-                    && !before.equals(place(data.root()));
+                    && !before.equals(mountLocation(data.root()));
         } catch (IOException _) {
             return false;
         }
     }
 
-    /// Returns the note that [#methodRuns] has left; null for none. The note is ignored if a volume
+    /// Returns the note that [#recordMethodStart] has left; null for none. The note is ignored if a volume
     /// with this member's own data was mounted afterwards, because that data is not the method's
     /// result.
     @Nullable Path unfinishedMethod() {
         for (Path file : places(SideFile.METHOD_NOTE)) {
             try {
                 if (RuntimeFiles.isOwn(file)) {
-                    return isLateVolume(file) ? null : file;
+                    return isOwnVolumeMountedLater(file) ? null : file;
                 }
             } catch (IOException _) {
                 // The method has just ended.
@@ -187,7 +187,7 @@ final class IntentFile {
     }
 
     void delete() throws IOException {
-        methodEnded();
+        clearMethodNote();
         delete(places(SideFile.INTENT));
     }
 

@@ -35,7 +35,7 @@ public final class RewoundWal {
 
     /// Does nothing unless the data was rewound and has not been started since. Can be repeated.
     ///
-    /// @param former the [#beginnings] of the data before the rewind; empty if they are unknown
+    /// @param former the [#timelineStarts] of the data before the rewind; empty if they are unknown
     static void erase(
             DataDirectory data, ControlFile controlFile, Actions actions, Map<Timeline, Lsn> former)
             throws IOException, InterruptedException {
@@ -45,7 +45,7 @@ public final class RewoundWal {
                         .contains("BACKUP METHOD: pg_rewind")) {
             return;
         }
-        ControlFile.Read control = controlFile.readAll(Binaries.QUICK);
+        ControlFile.ControlFileContent control = controlFile.readAll(Binaries.SHORT_TIMEOUT);
         TimelineHistory history =
                 control == null ? null : data.history(control.control().latestTimeline());
         if (control != null && history != null) {
@@ -69,7 +69,7 @@ public final class RewoundWal {
             TimelineHistory history,
             Map<Timeline, Lsn> former)
             throws IOException {
-        Map<Timeline, Lsn> present = beginnings(latest, history);
+        Map<Timeline, Lsn> present = timelineStarts(latest, history);
         List<String> erased = new ArrayList<>();
         Path wal = data.walDirectory();
         for (String name : DataDirectory.names(wal, _ -> true)) {
@@ -86,7 +86,7 @@ public final class RewoundWal {
                 Files.delete(wal.resolve(name));
                 erased.add(name);
             } else if (valid < size && !endsWithZeros(wal.resolve(name), valid)) {
-                StagedSegment.installStart(wal, segment, segment.start().plus(valid), name);
+                StagedSegment.installTruncated(wal, segment, segment.start().plus(valid), name);
                 erased.add(name);
             }
         }
@@ -118,7 +118,7 @@ public final class RewoundWal {
     }
 
     /// Returns where each timeline in the history of `latest` begins, except the first.
-    public static Map<Timeline, Lsn> beginnings(Timeline latest, TimelineHistory history) {
+    public static Map<Timeline, Lsn> timelineStarts(Timeline latest, TimelineHistory history) {
         Map<Timeline, Lsn> beginnings = new HashMap<>();
         Timeline child = latest;
         for (TimelineHistory.Switch fork : history.switches().reversed()) {

@@ -74,7 +74,7 @@ public record SidePlaces(DataDirectory data, List<Path> all) {
 
     /// Returns the locations outside the data directory and the WAL directory, both of which a
     /// repair empties.
-    public List<Path> lasting() {
+    public List<Path> survivingRepair() {
         List<Path> replaced =
                 List.of(Mounts.target(data.root()), Mounts.target(data.walDirectory()));
         return all.stream()
@@ -82,13 +82,13 @@ public record SidePlaces(DataDirectory data, List<Path> all) {
                 .toList();
     }
 
-    /// Tries each location of [#lasting], and returns the first at which the writer succeeds.
+    /// Tries each location of [#survivingRepair], and returns the first at which the writer succeeds.
     ///
     /// @throws IOException if the writer fails everywhere; the message has the error of each
     ///   location
     public Path write(Writer writer) throws IOException {
         List<String> problems = new ArrayList<>();
-        for (Path place : lasting()) {
+        for (Path place : survivingRepair()) {
             try {
                 writer.write(place);
                 problems.forEach(problem ->

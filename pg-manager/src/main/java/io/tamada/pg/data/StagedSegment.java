@@ -22,7 +22,7 @@ public final class StagedSegment {
     private static final int HEADER_BYTES = 40;
 
     /// Writes the segment to a file, and flushes it.
-    public interface Content<E extends Exception> {
+    public interface SegmentWriter<E extends Exception> {
         void write(Path file) throws IOException, E;
     }
 
@@ -30,7 +30,7 @@ public final class StagedSegment {
 
     /// Installs a segment and marks it as archived, because the archive must get the leader's own
     /// file or none.
-    public static <E extends Exception> void install(Path wal, String name, Content<E> content)
+    public static <E extends Exception> void install(Path wal, String name, SegmentWriter<E> content)
             throws IOException, E {
         Path staged = SideFile.STAGED_SEGMENT.of(wal);
         content.write(staged);
@@ -44,7 +44,7 @@ public final class StagedSegment {
     /// Installs a copy of a segment in which everything from `end` onwards is zeroed. The name may
     /// be that of the source segment. A new file is always written, because `restore_command` may
     /// have made the old one a link into the archive.
-    public static void installStart(Path wal, WalSegment source, Lsn end, String name)
+    public static void installTruncated(Path wal, WalSegment source, Lsn end, String name)
             throws IOException {
         long valid = Math.max(end.minus(source.start()), HEADER_BYTES);
         install(

@@ -21,7 +21,7 @@ final class ControlBytes {
     private static final int CHECKPOINT = 32;
 
     /// The offset at which the copy of the checkpoint record and the unlogged LSN have ended in every version.
-    private static final int REST = 136;
+    private static final int CHECKPOINT_COPY_END = 136;
 
     private static final int SHUT_DOWN = 1;
     private static final int SHUTTING_DOWN = 3;
@@ -40,14 +40,14 @@ final class ControlBytes {
     /// @return null unless these are the bytes of a running primary in the expected layout
     static @Nullable ControlBytes ofPrimary(ByteBuffer bytes, ControlData control) {
         ByteBuffer known = bytes.duplicate().order(ByteOrder.nativeOrder());
-        if (known.limit() < REST
+        if (known.limit() < CHECKPOINT_COPY_END
                 || control.state() != ControlData.State.IN_PRODUCTION
                 || control.minRecoveryEnd() != null
                 || known.getInt(STATE) != IN_PRODUCTION
                 || known.getLong(CHECKPOINT) != control.checkpoint().value()) {
             return null;
         }
-        for (int at = REST; at + Integer.BYTES <= known.limit(); at += Integer.BYTES) {
+        for (int at = CHECKPOINT_COPY_END; at + Integer.BYTES <= known.limit(); at += Integer.BYTES) {
             if (hasChecksumAt(known, at)) {
                 return new ControlBytes(known, control, at);
             }
@@ -82,7 +82,7 @@ final class ControlBytes {
     static boolean hasChecksum(ByteBuffer bytes) {
         ByteBuffer ordered = bytes.duplicate().order(ByteOrder.nativeOrder());
         return IntStream.iterate(
-                        REST, at -> at + Integer.BYTES <= ordered.limit(), at -> at + Integer.BYTES)
+                        CHECKPOINT_COPY_END, at -> at + Integer.BYTES <= ordered.limit(), at -> at + Integer.BYTES)
                 .anyMatch(at -> hasChecksumAt(ordered, at));
     }
 
@@ -99,7 +99,7 @@ final class ControlBytes {
         if (now.limit() != known.limit()
                 || !hasChecksumAt(now, checksumAt)
                 || !isUnchanged(now, 0, STATE)
-                || !isUnchanged(now, REST, checksumAt)
+                || !isUnchanged(now, CHECKPOINT_COPY_END, checksumAt)
                 || (now.getInt(STATE) != SHUT_DOWN && now.getInt(STATE) != SHUTTING_DOWN)
                 || !isOnSameTimeline(now)) {
             return null;

@@ -44,23 +44,23 @@ public final class ControlFile {
     private final DataDirectory data;
     private final Binaries binaries;
     private final CommandRunner runner;
-    private volatile @Nullable Explained explained;
+    private volatile @Nullable CachedOutput cachedOutput;
     private volatile @Nullable ControlBytes beforeShutdown;
-    private volatile boolean announced;
+    private volatile boolean shutdownExpected;
     private volatile @Nullable Decoded decoded;
     private final Executor threads = PlatformThreads.pool("pg_controldata");
     private @Nullable Run running;
 
-    private record Run(ByteBuffer bytes, FutureTask<@Nullable Read> result) {}
+    private record Run(ByteBuffer bytes, FutureTask<@Nullable ControlFileContent> result) {}
 
     /// A cached result with the path of the `pg_controldata` that produced it. The program of another version prints
     /// wrong values, so the result is valid only while the path stays the same.
-    private record Explained(String program, Read read) {}
+    private record CachedOutput(String program, ControlFileContent read) {}
 
     private record Decoded(ByteBuffer bytes, ControlData control) {}
 
     /// @param values the output lines by label, without the prefix `Current `
-    public record Read(ByteBuffer bytes, Map<String, String> values, ControlData control) {
+    public record ControlFileContent(ByteBuffer bytes, Map<String, String> values, ControlData control) {
 
         public long segmentSize() {
             return ControlFile.segmentSize(values);
@@ -93,7 +93,7 @@ public final class ControlFile {
             return known.control();
         }
         ControlBytes before = beforeShutdown;
-        Read earlier = last();
+        ControlFileContent earlier = last();
         ControlData plain = bytes == null || before == null ? null : before.atShutdown(bytes);
         if (bytes != null && plain != null && earlier != null) {
             ControlData control = withShutdown(plain, earlier.segmentSize(), atMost);
@@ -101,12 +101,12 @@ public final class ControlFile {
             return control;
         }
         try {
-            Read read = readAll(atMost);
+            ControlFileContent read = readAll(atMost);
             return read == null ? null : read.control();
         } catch (IOException e) {
             // Decode the bytes directly. Without the end of the WAL, no member could verify that the next primary has
             // all commits.
-            ControlData shut = announced && bytes != null ? ControlBytes.ofShutdown(bytes) : null;
+            ControlData shut = shutdownExpected && bytes != null ? ControlBytes.ofShutdown(bytes) : null;
             long segmentSize = shut == null ? 0 : data.segmentSize();
             if (shut == null || segmentSize == 0) {
                 throw e;
@@ -127,7 +127,7 @@ public final class ControlFile {
 
     /// Returns the content, or else the last that was read; null if there is none. The system
     /// identifier and the segment size of a running server do not change.
-    public @Nullable Read recent(Duration atMost) throws InterruptedException {
+    public @Nullable ControlFileContent recent(Duration atMost) throws InterruptedException {
         try {
             return readAll(atMost);
         } catch (IOException _) {
@@ -135,8 +135,8 @@ public final class ControlFile {
         }
     }
 
-    private @Nullable Read last() {
-        Explained known = explained;
+    private @Nullable ControlFileContent last() {
+        CachedOutput known = cachedOutput;
         return known != null && known.program().equals(program()) ? known.read() : null;
     }
 
@@ -147,8 +147,8 @@ public final class ControlFile {
     /// Prepares for the shutdown of a primary, so that the control file can then be read without running
     /// `pg_controldata`.
     public void expectShutdown(Duration atMost) throws InterruptedException {
-        announced = true;
-        Read read = recent(atMost);
+        shutdownExpected = true;
+        ControlFileContent read = recent(atMost);
         beforeShutdown = read == null ? null : ControlBytes.ofPrimary(read.bytes(), read.control());
         if (read != null && beforeShutdown != null) {
             // Read the last checkpoint record once, so that this code is loaded before clients wait for it.
@@ -166,11 +166,11 @@ public final class ControlFile {
     }
 
     /// Like [#read], with all values.
-    public @Nullable Read readAll(Duration atMost) throws IOException, InterruptedException {
+    public @Nullable ControlFileContent readAll(Duration atMost) throws IOException, InterruptedException {
         long end = System.nanoTime() + atMost.toNanos();
         while (true) {
             ByteBuffer bytes = bytes(data);
-            Read known = last();
+            ControlFileContent known = last();
             if (bytes == null) {
                 return null;
             }
@@ -179,7 +179,7 @@ public final class ControlFile {
             }
             Run run = runFor(bytes);
             try {
-                Read read = run.result().get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+                ControlFileContent read = run.result().get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
                 if (run.bytes().equals(bytes)) {
                     return read;
                 }
@@ -196,7 +196,7 @@ public final class ControlFile {
     private synchronized Run runFor(ByteBuffer bytes) {
         Run run = running;
         if (run == null || run.result().isDone()) {
-            run = new Run(bytes, new FutureTask<>(() -> explain(bytes)));
+            run = new Run(bytes, new FutureTask<>(() -> runControlData(bytes)));
             running = run;
             threads.execute(run.result());
         }
@@ -205,7 +205,7 @@ public final class ControlFile {
 
     /// Runs `pg_controldata`. Returns null only if the checksum shows that the file is damaged, because the program
     /// fails in the same way for many other reasons.
-    private @Nullable Read explain(ByteBuffer bytes) throws IOException, InterruptedException {
+    private @Nullable ControlFileContent runControlData(ByteBuffer bytes) throws IOException, InterruptedException {
         String program = program();
         CommandResult result = describe(runner, program, data.root());
         Map<String, String> values = parse(result.out());
@@ -219,8 +219,8 @@ public final class ControlFile {
                             ? "the output of pg_controldata is incomplete"
                             : result.problem("pg_controldata"));
         }
-        Read read = new Read(bytes, values, withShutdown(plain, segmentSize(values), TOOL_TIMEOUT));
-        explained = new Explained(program, read);
+        ControlFileContent read = new ControlFileContent(bytes, values, withShutdown(plain, segmentSize(values), TOOL_TIMEOUT));
+        cachedOutput = new CachedOutput(program, read);
         return read;
     }
 

@@ -34,16 +34,16 @@ public final class DataDirectory {
     private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
 
     /// The manifest of a base backup, until `pg_basebackup` has finished.
-    public static final String UNFINISHED = "backup_manifest.tmp";
+    public static final String UNFINISHED_MANIFEST = "backup_manifest.tmp";
 
     /// The files that PostgreSQL and its tools write for a single run of a server, a single backup or a single
     /// recovery.
-    private static final Set<String> OF_ONE_RUN =
+    private static final Set<String> TRANSIENT_FILES =
             Set.of(
                     "backup_label",
                     "backup_label.old",
                     "backup_manifest",
-                    UNFINISHED,
+                    UNFINISHED_MANIFEST,
                     "tablespace_map",
                     "tablespace_map.old",
                     "current_logfiles",
@@ -132,7 +132,7 @@ public final class DataDirectory {
     /// Returns the matching names of the [#entries], which take much less memory than their paths.
     public static List<String> names(Path directory, Predicate<String> wanted) throws IOException {
         List<String> names = new ArrayList<>();
-        FileTrees.each(
+        FileTrees.forEachEntry(
                 directory,
                 entry -> {
                     String name = String.valueOf(entry.getFileName());
@@ -160,7 +160,7 @@ public final class DataDirectory {
     }
 
     /// Returns why a non-empty directory contains no cluster that could be started.
-    public String incompleteness() {
+    public String whyIncomplete() {
         String reason;
         if (Files.exists(file("global/pg_control.old"))) {
             reason =
@@ -192,33 +192,33 @@ public final class DataDirectory {
     /// earlier may look complete but lack its last writes. Once a server has started from it, it is
     /// treated as a normal cluster.
     private boolean isUnfinishedCopy() {
-        return Files.exists(file(UNFINISHED)) && !Files.exists(file("postmaster.opts"));
+        return Files.exists(file(UNFINISHED_MANIFEST)) && !Files.exists(file("postmaster.opts"));
     }
 
     /// Returns the entries that neither PostgreSQL nor the agent creates. A directory with such
     /// files and no cluster is not replaced, because `data_dir` may be wrong.
     public List<Path> foreignEntries() throws IOException {
-        return names(root, name -> !isOfPostgres(name) && SideFile.ofEntry(name) == null).stream()
+        return names(root, name -> !belongsToPostgres(name) && SideFile.ofEntry(name) == null).stream()
                 .map(this::file)
                 .toList();
     }
 
     /// Whether an entry of a data directory is valid only for a single run of a server, or for a single backup or
     /// recovery.
-    public static boolean isOfOneRun(String name) {
-        return OF_ONE_RUN.contains(name)
+    public static boolean isTransient(String name) {
+        return TRANSIENT_FILES.contains(name)
                 || Stream.of("backup_label", "backup_manifest", "tablespace_map", ".s.PGSQL")
                         .anyMatch(name::startsWith);
     }
 
     /// Whether at least a part of a cluster is there.
-    public boolean hasRemains() {
+    public boolean hasClusterFiles() {
         return Files.exists(file("PG_VERSION"))
                 || (Files.exists(file("base")) && Files.exists(file("global")));
     }
 
-    private static boolean isOfPostgres(String name) {
-        return OF_ONE_RUN.contains(name)
+    private static boolean belongsToPostgres(String name) {
+        return TRANSIENT_FILES.contains(name)
                 || DIRECTORIES.contains(name)
                 || Stream.of("pg_", "PG_", "postgresql.").anyMatch(name::startsWith)
                 || Stream.of(".conf", ".log", ".log.1", ".history").anyMatch(name::endsWith);
@@ -254,7 +254,7 @@ public final class DataDirectory {
     }
 
     /// Returns the segments that have a file, in the order of their names. This includes preallocated and recycled
-    /// files; see [WalSegment#isBegunIn].
+    /// files; see [WalSegment#hasWalIn].
     public List<WalSegment> segments(long size) throws IOException {
         return Files.isDirectory(walDirectory())
                 ? names(walDirectory(), _ -> true).stream()

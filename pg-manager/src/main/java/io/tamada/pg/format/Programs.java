@@ -71,13 +71,13 @@ public final class Programs {
     }
 
     /// Returns why a server that is stopped now could not be started again; empty if `postgres` can be run.
-    public Optional<Finding> unstartable() throws InterruptedException {
+    public Optional<Finding> checkCanRun() throws InterruptedException {
         Optional<Finding> missing = binaries.missing("postgres");
         if (missing.isPresent()) {
             return missing;
         }
         CommandResult result =
-                runner.run(Command.of(binaries.path("postgres"), "--version"), Binaries.QUICK);
+                runner.run(Command.of(binaries.path("postgres"), "--version"), Binaries.SHORT_TIMEOUT);
         return result.isInconclusive()
                 ? Optional.of(AlarmCode.START_FAILED.finding(result.problem("postgres"), ""))
                 : Optional.empty();
@@ -108,7 +108,7 @@ public final class Programs {
 
     private CommandResult describeConfig() throws InterruptedException {
         return runner.run(
-                Command.of(binaries.path("postgres"), "--describe-config"), Binaries.QUICK);
+                Command.of(binaries.path("postgres"), "--describe-config"), Binaries.SHORT_TIMEOUT);
     }
 
     /// Returns a parameter's value from the configuration files; empty if PostgreSQL rejects them
@@ -126,7 +126,7 @@ public final class Programs {
                                 "--config-file=" + conf,
                                 "-C",
                                 parameter),
-                        Binaries.QUICK);
+                        Binaries.SHORT_TIMEOUT);
         if (result.isInconclusive()) {
             throw new HostException(result.problem("postgres -C " + parameter));
         }

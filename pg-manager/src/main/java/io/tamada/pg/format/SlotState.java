@@ -32,7 +32,7 @@ public final class SlotState {
     }
 
     /// Returns `restart_lsn`. It can be older than the value in `pg_replication_slots`.
-    public Lsn restart() {
+    public Lsn restartLsn() {
         return Lsn.of(ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong(RESTART_LSN));
     }
 

@@ -40,7 +40,7 @@ public record UnusualFile(Path path, String name, Trait trait) {
     /// files. An entry is listed once for each trait.
     public static List<UnusualFile> in(DataDirectory data) throws IOException {
         List<UnusualFile> found = new ArrayList<>();
-        FileTrees.each(data.root(), entry -> visit(data, entry, found));
+        FileTrees.forEachEntry(data.root(), entry -> visit(data, entry, found));
         found.sort(Comparator.comparing(UnusualFile::name));
         return found;
     }
@@ -69,7 +69,7 @@ public record UnusualFile(Path path, String name, Trait trait) {
                     && !traits.contains(Trait.UNREADABLE)
                     && !DataDirectory.isFilledByServer(name)
                     && !last.matches(DataDirectory.VERSION_DIRECTORY)) {
-                FileTrees.each(path, entry -> visit(data, entry, found));
+                FileTrees.forEachEntry(path, entry -> visit(data, entry, found));
             }
         } catch (NoSuchFileException _) {
             // The file was deleted during the search.

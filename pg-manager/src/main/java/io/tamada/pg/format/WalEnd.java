@@ -76,7 +76,7 @@ public final class WalEnd {
     }
 
     /// Whether the records of a segment go on without a break to its end.
-    public boolean leadsThrough(Lsn segment) throws IOException {
+    public boolean isContinuousThrough(Lsn segment) throws IOException {
         long limit = segment.value() + segmentSize;
         Scan scan = scan(segment.value(), limit);
         // The last record may be incomplete, or the only one.
@@ -104,7 +104,7 @@ public final class WalEnd {
             CRC32C sum = new CRC32C();
             boolean valid =
                     read(RecordHeader.BYTES, false, header::put)
-                            && follows(header.getLong(RecordHeader.PREVIOUS), previous, start)
+                            && isPlausibleLink(header.getLong(RecordHeader.PREVIOUS), previous, start)
                             && header.getInt(0) >= RecordHeader.BYTES
                             && read(header.getInt(0) - RecordHeader.BYTES, true, sum::update);
             if (!valid && isAborted(start)) {
@@ -138,7 +138,7 @@ public final class WalEnd {
     /// be rejected. A predecessor that is larger than a segment begins that early too, but it ends here; its start may
     /// be on another timeline. The link also skips an aborted record, of any size. The first record that `initdb`
     /// writes has no link.
-    private boolean follows(long link, long previous, long start) throws IOException {
+    private boolean isPlausibleLink(long link, long previous, long start) throws IOException {
         if (link == 0 && start == segmentSize + LONG_PAGE_HEADER) {
             return true;
         }

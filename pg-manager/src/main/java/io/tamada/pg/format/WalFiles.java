@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Finds how far the files in the WAL directory reach.
-public record WalFiles(DataDirectory data, ControlFile.Read control) {
+public record WalFiles(DataDirectory data, ControlFile.ControlFileContent control) {
 
     public record End(Timeline timeline, Lsn position) {}
 

@@ -57,7 +57,7 @@ public final class WalRecords {
     /// Why `pg_waldump` has stopped early. It reports the end of the WAL like any other error.
     ///
     /// @param from the last position that was read; null if it is unknown
-    public record Unread(@Nullable Lsn from, String problem) {}
+    public record ReadFailure(@Nullable Lsn from, String problem) {}
 
     public WalRecords(DataDirectory data, Binaries binaries, CommandRunner runner) {
         this.data = data;
@@ -151,7 +151,7 @@ public final class WalRecords {
     /// memory.
     ///
     /// @return null if all records were read
-    public @Nullable Unread commits(
+    public @Nullable ReadFailure commits(
             WalSegment first,
             WalSegment last,
             Lsn start,
@@ -174,7 +174,7 @@ public final class WalRecords {
             return null;
         }
         Matcher reached = REACHED.matcher(result.err());
-        return new Unread(
+        return new ReadFailure(
                 reached.find() ? Lsn.parse(reached.group(1)) : null, result.problem("pg_waldump"));
     }
 

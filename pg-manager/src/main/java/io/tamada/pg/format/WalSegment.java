@@ -69,7 +69,7 @@ public record WalSegment(Timeline timeline, Lsn start, long size) {
     }
 
     /// Whether the directory has this segment and WAL has been written to it, unlike a preallocated or recycled file.
-    public boolean isBegunIn(Path directory) throws IOException {
+    public boolean hasWalIn(Path directory) throws IOException {
         try {
             return hasPageIn(directory, 0);
         } catch (NoSuchFileException _) {

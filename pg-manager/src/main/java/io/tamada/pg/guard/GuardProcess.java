@@ -34,13 +34,13 @@ final class GuardProcess {
                         Long.toString(ProcessHandle.current().pid()),
                         dataDirectory.toAbsolutePath().toString(),
                         serverProgram);
-        CommandRunner.filter(builder.environment());
+        CommandRunner.removeAgentVariables(builder.environment());
         // The guard's messages go to the agent's log, even after the agent has died.
         builder.redirectInput(new File("/dev/null")).redirectError(ProcessBuilder.Redirect.INHERIT);
         Process process = builder.start();
         boolean ready = false;
         try {
-            ready = saysReady(process, program);
+            ready = awaitReadyLine(process, program);
         } finally {
             if (!ready) {
                 process.destroyForcibly();
@@ -53,14 +53,14 @@ final class GuardProcess {
     }
 
     /// Reads the first output line on a separate thread, which ends when the process exits.
-    private static boolean saysReady(Process process, Path program)
+    private static boolean awaitReadyLine(Process process, Path program)
             throws IOException, InterruptedException {
         CompletableFuture<String> line = new CompletableFuture<>();
         PlatformThreads.start(
                 "lease-guard-ready",
                 () -> {
-                    try (BufferedReader said = process.inputReader()) {
-                        line.complete(String.valueOf(said.readLine()));
+                    try (BufferedReader output = process.inputReader()) {
+                        line.complete(String.valueOf(output.readLine()));
                     } catch (IOException e) {
                         line.completeExceptionally(e);
                     }

@@ -44,7 +44,7 @@ public final class LeaseGuard implements Watchdog {
     private final Object starting = new Object();
 
     private volatile @Nullable GuardFile file;
-    private boolean wanted;
+    private boolean activated;
     private boolean armed;
     private boolean expiryIsKnown;
     private long expiryNanos;
@@ -144,7 +144,7 @@ public final class LeaseGuard implements Watchdog {
             } else if (Files.exists(path)) {
                 GuardFile left = GuardFile.open(path);
                 left.write(false, 0, 0);
-                left.succeed(time.nanos());
+                left.supersedeOlderGuards(time.nanos());
                 left.close(false);
             }
         } catch (IOException e) {
@@ -186,7 +186,7 @@ public final class LeaseGuard implements Watchdog {
                                 dataDirectory,
                                 serverProgram);
                 // The new guard is ready, so the old one may exit.
-                published.succeed(generation);
+                published.supersedeOlderGuards(generation);
                 process = started;
                 startedNanos = generation;
                 supervisor = PlatformThreads.start("lease-guard", () -> supervise(started));
@@ -258,7 +258,7 @@ public final class LeaseGuard implements Watchdog {
                 publish();
             }
             // If it is not armed yet, the guard is armed when the lease is granted.
-            wanted = true;
+            activated = true;
         }
         try {
             return ensureRunning() || mode != Mode.REQUIRED;
@@ -272,7 +272,7 @@ public final class LeaseGuard implements Watchdog {
     public synchronized void keepAlive(long expiry) {
         expiryNanos = expiry;
         expiryIsKnown = true;
-        armed = armed || wanted;
+        armed = armed || activated;
         if (armed) {
             publish();
         }
@@ -281,7 +281,7 @@ public final class LeaseGuard implements Watchdog {
     @Override
     public synchronized @Nullable Long inheritedUntilNanos() {
         GuardFile published = file;
-        return published != null && published.last().armed() ? published.last().askAtNanos() : null;
+        return published != null && published.last().armed() ? published.last().shutdownAtNanos() : null;
     }
 
     private void publish() {
@@ -301,7 +301,7 @@ public final class LeaseGuard implements Watchdog {
 
     @Override
     public synchronized void disable() {
-        wanted = false;
+        activated = false;
         GuardFile published = file;
         if (!armed || published == null) {
             return;

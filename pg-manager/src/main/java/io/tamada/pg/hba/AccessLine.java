@@ -68,7 +68,7 @@ public record AccessLine(String code, String comment) {
     }
 
     /// Returns a text without its double quotes. [String#replace] would need memory for each quote.
-    static String bare(String text) {
+    static String unquoted(String text) {
         return text.indexOf('"') < 0 ? text : QUOTE.matcher(text).replaceAll("");
     }
 

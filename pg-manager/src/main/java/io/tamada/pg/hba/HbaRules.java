@@ -63,7 +63,7 @@ public record HbaRules(List<Rule> rules) {
     }
 
     /// The result of evaluating the entries for a connection, best first.
-    public enum Answer {
+    public enum HbaVerdict {
         ADMITTED,
         /// Allowed with a password.
         PASSWORD,
@@ -81,7 +81,7 @@ public record HbaRules(List<Rule> rules) {
     }
 
     /// Returns the lines that are not understood.
-    public List<String> wrong() {
+    public List<String> invalidLines() {
         return rules.stream()
                 .map(Rule::line)
                 .filter(line -> !line.startsWith("include") && !line.contains("@"))
@@ -91,36 +91,36 @@ public record HbaRules(List<Rule> rules) {
 
     private static @Nullable List<String> parsed(String line) {
         List<String> parts = AccessLine.fields(line).limit(METHOD_FIELD_MAX).toList();
-        List<String> bare = parts.stream().map(AccessLine::bare).toList();
+        List<String> bare = parts.stream().map(AccessLine::unquoted).toList();
         boolean local = !bare.isEmpty() && bare.getFirst().equals("local");
         if (bare.size() < (local ? 4 : 5) || !TYPES.contains(bare.getFirst())) {
             return null;
         }
         String address = local ? "" : bare.get(3);
         int method = local ? 3 : 4;
-        if (!local && bare.size() > 5 && Network.isMask(bare.get(4))) {
+        if (!local && bare.size() > 5 && HbaAddress.isMask(bare.get(4))) {
             address = address + "/" + bare.get(4);
             method = 5;
         }
         String word = bare.get(method).toLowerCase(Locale.ROOT);
-        return METHODS.contains(word) && (local || Network.isAddress(address))
+        return METHODS.contains(word) && (local || HbaAddress.isAddress(address))
                 ? List.of(bare.get(0), parts.get(1), parts.get(2), address, word)
                 : null;
     }
 
     /// Returns the best possible result for a connection of a user from a host to a database, or to
     /// `replication`.
-    public Answer asks(String database, String user, String host, boolean tlsRefused) {
+    public HbaVerdict evaluate(String database, String user, String host, boolean tlsRefused) {
         return candidates(database, user, host, tlsRefused).stream()
                 .map(rule ->
                         switch (rule.method()) {
-                            case "reject" -> Answer.REJECTED;
-                            case "scram-sha-256", "md5", "password" -> Answer.PASSWORD;
-                            default -> Answer.ADMITTED;
+                            case "reject" -> HbaVerdict.REJECTED;
+                            case "scram-sha-256", "md5", "password" -> HbaVerdict.PASSWORD;
+                            default -> HbaVerdict.ADMITTED;
                         })
                 .sorted()
                 .findFirst()
-                .orElse(Answer.NO_LINE);
+                .orElse(HbaVerdict.NO_LINE);
     }
 
     /// Returns the entries that may apply to a connection, up to the first that certainly matches.
@@ -170,7 +170,7 @@ public record HbaRules(List<Rule> rules) {
                                                 word.startsWith("+")
                                                         ? Match.MAYBE
                                                         : name(word, user)));
-        return socket || match == Match.NO ? match : match.and(Network.holds(fields.get(3), host));
+        return socket || match == Match.NO ? match : match.and(HbaAddress.matchHost(fields.get(3), host));
     }
 
     private static Match any(String list, Function<String, Match> test) {
@@ -192,7 +192,7 @@ public record HbaRules(List<Rule> rules) {
     }
 
     private static Match name(String word, String wanted) {
-        String bare = AccessLine.bare(word);
+        String bare = AccessLine.unquoted(word);
         return bare.startsWith("/") || word.contains("\"\"")
                 ? Match.MAYBE
                 : Match.of(word.equals("all") || bare.equals(wanted));
@@ -202,7 +202,7 @@ public record HbaRules(List<Rule> rules) {
     public List<String> openToAll() {
         return rules.stream()
                 .filter(Rule::trusts)
-                .filter(rule -> Network.isEverywhere(rule.fields().get(3)))
+                .filter(rule -> HbaAddress.isEverywhere(rule.fields().get(3)))
                 .map(Rule::line)
                 .toList();
     }

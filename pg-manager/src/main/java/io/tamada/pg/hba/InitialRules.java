@@ -69,7 +69,7 @@ public record InitialRules(List<String> hba, List<String> ident) {
     }
 
     /// Whether an agent without a password must use the Unix-domain socket under these rules.
-    public static boolean keepAgentOnSocket(List<String> hba) {
+    public static boolean requireSocketForAgent(List<String> hba) {
         return hba.stream().anyMatch(line -> line.endsWith(ON_SOCKET));
     }
 
@@ -77,7 +77,7 @@ public record InitialRules(List<String> hba, List<String> ident) {
     /// host log in as any role.
     ///
     /// @param written lines that the user has configured, which are left out
-    public static List<HbaRules.Rule> trustingEverybody(List<String> hba, List<String> written) {
+    public static List<HbaRules.Rule> defaultTrustRules(List<String> hba, List<String> written) {
         HbaRules rules = HbaRules.of(hba);
         List<List<String>> chosen =
                 HbaRules.of(written.stream().filter(line -> !line.endsWith(COPIED)).toList())
@@ -90,7 +90,7 @@ public record InitialRules(List<String> hba, List<String> ident) {
                         Stream.of(SOCKET, "127.0.0.1", "::1")
                                 .flatMap(host ->
                                         rules.candidates(database, "", host, false).stream()))
-                .filter(InitialRules::isOfInitdb)
+                .filter(InitialRules::isInitdbTrustRule)
                 .filter(rule -> !chosen.contains(rule.fields()))
                 .toList();
     }
@@ -101,7 +101,7 @@ public record InitialRules(List<String> hba, List<String> ident) {
     /// written by the user, and stays as it is.
     ///
     /// @param file all lines of the file
-    public static List<String> copied(List<String> entries, List<String> file) {
+    public static List<String> markCopiedFromInitdb(List<String> entries, List<String> file) {
         boolean ofInitdb =
                 file.contains(NOTICE) || entries.stream().filter(InitialRules::trusts).count() > 1;
         return entries.stream()
@@ -111,10 +111,10 @@ public record InitialRules(List<String> hba, List<String> ident) {
     }
 
     private static boolean trusts(String line) {
-        return HbaRules.of(List.of(line)).rules().stream().anyMatch(InitialRules::isOfInitdb);
+        return HbaRules.of(List.of(line)).rules().stream().anyMatch(InitialRules::isInitdbTrustRule);
     }
 
-    private static boolean isOfInitdb(HbaRules.Rule rule) {
+    private static boolean isInitdbTrustRule(HbaRules.Rule rule) {
         return String.join(" ", rule.fields())
                 .matches("(local|host) (all|replication) all (127\\.0\\.0\\.1/32|::1/128)? trust");
     }

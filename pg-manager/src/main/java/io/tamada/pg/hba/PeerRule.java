@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 public record PeerRule(String role) {
 
     private static final String MAP = "tamada_agent";
-    private static final String KEPT = " # for the agent's rule in pg_hba.conf";
+    private static final String MAPPING_COMMENT = " # for the agent's rule in pg_hba.conf";
 
     /// Returns the entry for `pg_hba.conf`.
     public String entry() {
@@ -22,18 +22,18 @@ public record PeerRule(String role) {
 
     /// Returns the user's lines of `pg_ident.conf`. The agent's mapping is added for as long as an entry of
     /// `pg_hba.conf` refers to it.
-    public List<String> keptIn(List<String> ident, List<String> hba) {
+    public List<String> withAgentMapping(List<String> ident, List<String> hba) {
         boolean named =
                 AccessLine.in(hba, true).stream()
                         .flatMap(line -> AccessLine.fields(line.code()))
-                        .anyMatch(field -> AccessLine.bare(field).equals("map=" + MAP));
+                        .anyMatch(field -> AccessLine.unquoted(field).equals("map=" + MAP));
         // The mapping comes first, because the user's last line may end with a backslash.
-        return named ? Stream.concat(Stream.of(mapLine() + KEPT), ident.stream()).toList() : ident;
+        return named ? Stream.concat(Stream.of(mapLine() + MAPPING_COMMENT), ident.stream()).toList() : ident;
     }
 
-    /// Returns the lines of `pg_ident.conf` without the one that [#keptIn] has added.
-    public static List<String> withoutKept(List<String> ident) {
-        return ident.stream().filter(line -> !line.endsWith(KEPT)).toList();
+    /// Returns the lines of `pg_ident.conf` without the one that [#withAgentMapping] has added.
+    public static List<String> withoutAgentMapping(List<String> ident) {
+        return ident.stream().filter(line -> !line.endsWith(MAPPING_COMMENT)).toList();
     }
 
     private String mapLine() {

@@ -3,7 +3,7 @@ package io.tamada.pg.health;
 import io.tamada.pg.config.file.ConfigFiles;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import java.time.Instant;
 
 /// The running server that a [ServerCheck] examines.
@@ -15,7 +15,7 @@ record CheckedServer(
         ServerSettings settings,
         ConfigFiles files,
         Logins logins,
-        KeptSession sql,
+        PersistentSession sql,
         int version,
         boolean isPrimary,
         boolean waitsForStandbys,

@@ -7,7 +7,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.pg.data.DataCreation;
 import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.server.FileState;
+import io.tamada.pg.server.ConfigFileState;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRole;
@@ -30,14 +30,14 @@ final class ClosedStandbyProbe {
     private final ClosedStandby closed;
     private final DataCreation creation;
     private final ServerRole role;
-    private final FileState fileState;
+    private final ConfigFileState fileState;
 
     ClosedStandbyProbe(
             PgInstance instance,
             ClosedStandby closed,
             DataCreation creation,
             ServerRole role,
-            FileState fileState) {
+            ConfigFileState fileState) {
         this.instance = instance;
         this.closed = closed;
         this.creation = creation;
@@ -46,7 +46,7 @@ final class ClosedStandbyProbe {
     }
 
     /// Returns the state of a standby that refuses connections; null if the server is not one.
-    LocalPostgres.@Nullable Standby look() throws InterruptedException {
+    LocalPostgres.@Nullable Standby probe() throws InterruptedException {
         Postmaster.Running running = instance.postmaster().find();
         ClosedStandby.Wal wal =
                 running == null || creation.isBootstrapping()

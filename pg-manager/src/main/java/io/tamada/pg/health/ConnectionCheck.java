@@ -9,12 +9,12 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.Activity;
-import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ProcessActivity;
+import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerProcesses;
-import io.tamada.pg.server.Usage;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.server.ProcessUsage;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.LibpqDefaults;
 import io.tamada.pg.sql.PasswordRefusal;
 import io.tamada.pg.sql.ServerAddress;
@@ -44,8 +44,8 @@ final class ConnectionCheck {
     private final Job job;
     private final Postmaster postmaster;
     private final Logins logins;
-    private final KeptSession sql;
-    private final Changes changes;
+    private final PersistentSession sql;
+    private final ChangeNotifier changes;
     private @Nullable OsProcess checked;
 
     private boolean reloaded;
@@ -63,15 +63,15 @@ final class ConnectionCheck {
     private record Sample(
             long attemptNanos,
             List<OsProcess> processes,
-            Activity activity,
+            ProcessActivity activity,
             long postmasterSwitches) {}
 
     ConnectionCheck(
             Background background,
             Postmaster postmaster,
             Logins logins,
-            KeptSession sql,
-            Changes changes) {
+            PersistentSession sql,
+            ChangeNotifier changes) {
         this.postmaster = postmaster;
         this.logins = logins;
         this.sql = sql;
@@ -92,7 +92,7 @@ final class ConnectionCheck {
     }
 
     /// Resets the check when no server should be accepting connections.
-    synchronized void forget() {
+    synchronized void reset() {
         checked = null;
         finding = null;
         lastFailure = null;
@@ -109,7 +109,7 @@ final class ConnectionCheck {
     synchronized void update(OsProcess server, ClusterSettings cluster, boolean suspected) {
         long now = time.nanos();
         if (!server.equals(checked)) {
-            forget();
+            reset();
             checked = server;
             attemptNanos = suspected ? now - RETRY_DELAY.toNanos() : now;
         }
@@ -148,12 +148,12 @@ final class ConnectionCheck {
                     new Sample(
                             begun,
                             processes,
-                            new Activity(processes, time.nanos()),
-                            Usage.switches(server));
+                            new ProcessActivity(processes, time.nanos()),
+                            ProcessUsage.contextSwitches(server));
             lastFailure = now;
-            Usage usage = Usage.of(server);
+            ProcessUsage usage = ProcessUsage.of(server);
             if (Sql.isLoginTimeout(e)) {
-                knock(logins.local().address());
+                connectWithoutLogin(logins.local().address());
             }
             FailedConnection failure =
                     new FailedConnection(
@@ -179,7 +179,7 @@ final class ConnectionCheck {
     /// without sending it, which still detects a hung postmaster.
     private void logIn() throws SQLException {
         PasswordRefusal known = refusal;
-        if (known != null && known.stands(access())) {
+        if (known != null && known.stillApplies(loginState())) {
             Sql.requireAvailable(logins.local());
             throw known.error();
         }
@@ -187,7 +187,7 @@ final class ConnectionCheck {
         try {
             Sql.openSecond(logins.local()).close();
         } catch (SQLException e) {
-            List<Object> access = Sql.isPasswordRefused(e) ? access() : null;
+            List<Object> access = Sql.isPasswordRefused(e) ? loginState() : null;
             refusal = access == null ? null : PasswordRefusal.of(access, e, time);
             throw e;
         }
@@ -195,7 +195,7 @@ final class ConnectionCheck {
 
     /// Returns what decides whether the agent's password is accepted: the password, the role and
     /// the loaded access rules. Returns null if the session does not respond.
-    private @Nullable List<Object> access() {
+    private @Nullable List<Object> loginState() {
         Sql.Target local = logins.local();
         long file = LibpqDefaults.passwordFileVersion(local.role());
         if (sql.backendPid() == 0) {
@@ -230,21 +230,21 @@ final class ConnectionCheck {
         changes.notifyListeners();
     }
 
-    private static FailedConnection.Ending ending(SQLException e) {
-        FailedConnection.Ending ending =
-                FailedConnection.Ending.of(String.valueOf(e.getSQLState()));
-        return ending == FailedConnection.Ending.REJECTED && Sql.isUnanswered(e)
-                ? FailedConnection.Ending.UNANSWERED
+    private static FailedConnection.ConnectError ending(SQLException e) {
+        FailedConnection.ConnectError ending =
+                FailedConnection.ConnectError.of(String.valueOf(e.getSQLState()));
+        return ending == FailedConnection.ConnectError.REJECTED && Sql.isUnanswered(e)
+                ? FailedConnection.ConnectError.UNANSWERED
                 : ending;
     }
 
-    private static FailedConnection.Since since(Sample before, Sample now, Usage postmaster) {
-        return new FailedConnection.Since(
+    private static FailedConnection.SincePreviousAttempt since(Sample before, Sample now, ProcessUsage postmaster) {
+        return new FailedConnection.SincePreviousAttempt(
                 postmaster.isRunnable() || now.postmasterSwitches() != before.postmasterSwitches(),
                 // Activity does not count while a login waits for a lock, because load is then not
                 // the cause.
                 now.activity().workedSince(before.activity())
-                        && now.processes().stream().noneMatch(ServerProcesses::isLoginLockedOut),
+                        && now.processes().stream().noneMatch(ServerProcesses::isLoginWaitingForLock),
                 now.processes().stream()
                         .anyMatch(p ->
                                 !before.processes().contains(p) && ServerProcesses.isSession(p)),
@@ -267,7 +267,7 @@ final class ConnectionCheck {
 
     /// Opens a bare connection, so that a working postmaster runs before the next sample. A login
     /// would not do that: none is sent while earlier ones are unanswered.
-    private static void knock(ServerAddress address) {
+    private static void connectWithoutLogin(ServerAddress address) {
         boolean unix = address.host().startsWith("/");
         try (SocketChannel channel =
                 unix ? SocketChannel.open(StandardProtocolFamily.UNIX) : SocketChannel.open()) {

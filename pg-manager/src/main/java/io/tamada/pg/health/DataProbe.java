@@ -10,7 +10,7 @@ import io.tamada.ha.port.PostgresFacts;
 import io.tamada.pg.data.DataCreation;
 import io.tamada.pg.data.DataStore;
 import io.tamada.pg.os.Background;
-import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.timeline.HistoryFiles;
@@ -40,7 +40,7 @@ public final class DataProbe implements AutoCloseable {
             DataCreation creation,
             OriginFile origin,
             LocalLineage lineage,
-            Changes changes) {
+            ChangeNotifier changes) {
         this.instance = instance;
         this.store = store;
         this.origin = origin;
@@ -57,7 +57,7 @@ public final class DataProbe implements AutoCloseable {
     /// Updates the facts after a probe.
     ///
     /// @param history the history of the running server's timeline
-    public void look(LocalPostgres seen, @Nullable TimelineHistory history)
+    public void update(LocalPostgres seen, @Nullable TimelineHistory history)
             throws InterruptedException {
         origin.refresh();
         store.observe();

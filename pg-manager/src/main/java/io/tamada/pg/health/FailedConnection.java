@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param stopped whether the postmaster has been stopped by a signal
 /// @param since what happened since the previous failed attempt; null if this is the first
-public record FailedConnection(Ending error, boolean stopped, @Nullable Since since) {
+public record FailedConnection(ConnectError error, boolean stopped, @Nullable SincePreviousAttempt since) {
 
     /// How the attempt ended.
-    public enum Ending {
+    public enum ConnectError {
         STARTING,
         NO_FREE_CONNECTION,
         /// The server lacks memory or processes.
@@ -25,7 +25,7 @@ public record FailedConnection(Ending error, boolean stopped, @Nullable Since si
         REJECTED;
 
         /// Classifies a response of the server.
-        public static Ending of(String sqlState) {
+        public static ConnectError of(String sqlState) {
             if (sqlState.equals("57P03")) {
                 return STARTING;
             }
@@ -47,7 +47,7 @@ public record FailedConnection(Ending error, boolean stopped, @Nullable Since si
     /// @param othersConnect whether a new session has appeared
     /// @param authenticating whether a backend is waiting in authentication, or for a lock during
     ///     its login
-    public record Since(
+    public record SincePreviousAttempt(
             boolean alive, boolean worked, boolean othersConnect, boolean authenticating) {}
 
     /// Whether the cause depends on an attempt over TCP.
@@ -69,12 +69,12 @@ public record FailedConnection(Ending error, boolean stopped, @Nullable Since si
             case BROKEN, UNANSWERED ->
                     stopped
                             ? Cause.NOT_ACCEPTING
-                            : since == null ? null : lasting(since, answersOverTcp);
+                            : since == null ? null : causeOfRepeatedFailure(since, answersOverTcp);
         };
     }
 
-    private Cause lasting(Since since, boolean answersOverTcp) {
-        if (error == Ending.BROKEN) {
+    private Cause causeOfRepeatedFailure(SincePreviousAttempt since, boolean answersOverTcp) {
+        if (error == ConnectError.BROKEN) {
             return since.othersConnect ? Cause.MONITORING_FAILS : Cause.NOT_ACCEPTING;
         }
         if (since.alive && since.worked) {

@@ -13,8 +13,8 @@ import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
-import io.tamada.pg.server.Usage;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.server.ProcessUsage;
+import io.tamada.pg.sql.PersistentSession;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ final class HealthWatch {
 
     private final BackendRecord backend = new BackendRecord();
     private final PgInstance instance;
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final CommandRunner runner;
     private final DataCreation creation;
     private final MissingWalDetector walDetector;
@@ -37,7 +37,7 @@ final class HealthWatch {
 
     HealthWatch(
             PgInstance instance,
-            KeptSession sql,
+            PersistentSession sql,
             CommandRunner runner,
             DataCreation creation,
             MissingWalDetector walDetector,
@@ -93,7 +93,7 @@ final class HealthWatch {
         Postmaster.Running server =
                 unresponsive || seen.running() != null ? instance.postmaster().find() : null;
         if (server == null || (creation.isBootstrapping() && !unresponsive)) {
-            connections.forget();
+            connections.reset();
             return null;
         }
         if (server.fault() == null) {
@@ -102,7 +102,7 @@ final class HealthWatch {
                     instance.clusterSettings(),
                     unresponsive || sql.usesWalSender());
         } else {
-            connections.forget();
+            connections.reset();
         }
         ServerHealth.ConnectionFailure failure = connections.failure();
         return failure == null && seen instanceof LocalPostgres.Unresponsive u
@@ -126,8 +126,8 @@ final class HealthWatch {
         long flushed = creation.flushedFiles();
         if (current == null || flushed != flushedFiles) {
             flushedFiles = flushed;
-            RecoveryCourse course = new RecoveryCourse();
-            current = ProgressMeter.ofWork(instance.time(), () -> workers(course));
+            RecoveryLoopDetector loopDetector = new RecoveryLoopDetector();
+            current = ProgressMeter.ofWork(instance.time(), () -> workers(loopDetector));
             meter = current;
         }
         List<String> programs = List.copyOf(runner.running().values());
@@ -137,21 +137,21 @@ final class HealthWatch {
 
     /// Returns the processes whose activity is progress of the task. Sessions and WAL senders are
     /// excluded: they may be busy while the task is stalled.
-    private List<OsProcess> workers(RecoveryCourse course) {
+    private List<OsProcess> workers(RecoveryLoopDetector loopDetector) {
         List<OsProcess> workers =
                 new ArrayList<>(
                         ServerProcesses.withDescendants(List.copyOf(runner.running().keySet())));
         List<OsProcess> startup = ServerProcesses.startup(instance.postmaster());
         if (starting && !startup.isEmpty()) {
             OsProcess process = startup.getFirst();
-            course.sample(
+            loopDetector.sample(
                     process.pid(),
                     OpenWal.ofRecovery(process),
                     startup.size() == 1
-                            && Usage.of(process).sleeps()
+                            && ProcessUsage.of(process).isSleeping()
                             && instance.data().hasStandbySignal());
         }
-        if (starting && course.repeats()) {
+        if (starting && loopDetector.isLooping()) {
             return workers;
         }
         workers.addAll(startup);

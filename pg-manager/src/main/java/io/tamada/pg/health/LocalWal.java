@@ -12,7 +12,7 @@ import io.tamada.pg.server.OpenWal;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.ConflictingQueries;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalWal {
 
     /// A query for whether the startup process has a WAL record that it does not apply yet.
-    private static final String HOLDS_BACK =
+    private static final String REPLAY_HELD_BACK =
             """
             SELECT pg_is_wal_replay_paused() OR %s OR EXISTS (SELECT FROM pg_stat_activity
               WHERE backend_type = 'startup' AND wait_event IN ('RecoveryApplyDelay', 'RecoveryPause'))\
@@ -36,9 +36,9 @@ final class LocalWal {
             Pattern.compile("START WAL LOCATION: (\\p{XDigit}{1,8}/\\p{XDigit}{1,8})");
 
     private final PgInstance instance;
-    private final KeptSession sql;
+    private final PersistentSession sql;
 
-    LocalWal(PgInstance instance, KeptSession sql) {
+    LocalWal(PgInstance instance, PersistentSession sql) {
         this.instance = instance;
         this.sql = sql;
     }
@@ -47,14 +47,14 @@ final class LocalWal {
     boolean hasMoreToReplay() {
         OsProcess startup = ServerProcesses.listedStartup(instance.postmaster());
         return (startup != null && OpenWal.segment(startup) != null && startup.isSleeping())
-                || holdsBack();
+                || isReplayHeldBack();
     }
 
     /// Returns the segment from which a stream would continue the local WAL; null if the files
     /// cannot be read.
     ///
     /// @param position a position that the server has reached; null if it has reported none
-    @Nullable WalSegment needed(ControlFile.Read control, @Nullable Lsn position) {
+    @Nullable WalSegment nextNeededSegment(ControlFile.ControlFileContent control, @Nullable Lsn position) {
         long size = control.segmentSize();
         try {
             Lsn from = position == null || position.isZero() ? redo(control) : position;
@@ -73,7 +73,7 @@ final class LocalWal {
     }
 
     /// Returns where recovery begins.
-    private Lsn redo(ControlFile.Read control) throws IOException {
+    private Lsn redo(ControlFile.ControlFileContent control) throws IOException {
         Matcher label =
                 BACKUP_START.matcher(
                         instance.data().hasBackupLabel()
@@ -86,11 +86,11 @@ final class LocalWal {
         return redo == null ? control.control().checkpoint() : Lsn.parse(redo);
     }
 
-    boolean holdsBack() {
+    boolean isReplayHeldBack() {
         try {
             // PostgreSQL 9.6 does not show its startup process.
             return instance.data().version().atLeast(100_000)
-                    ? "t".equals(sql.one(HOLDS_BACK))
+                    ? "t".equals(sql.one(REPLAY_HELD_BACK))
                     : !instance.files().recoverySetting("recovery_min_apply_delay").isEmpty();
         } catch (SQLException e) {
             // A server that is not consistent yet neither delays nor pauses replay.

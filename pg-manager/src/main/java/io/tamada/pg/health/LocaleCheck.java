@@ -71,11 +71,11 @@ final class LocaleCheck implements ServerCheck {
         }
         if (!now.equals(state) || server.now().isAfter(retry)) {
             List<String> databases =
-                    server.sql().call(session -> ServerCondition.sentences(session, DATABASES));
+                    server.sql().call(session -> ServerCondition.firstColumn(session, DATABASES));
             state = now;
             found.keySet().removeIf(name -> !name.equals(CLUSTER) && !databases.contains(name));
             retry =
-                    visit(server.logins().local(), databases)
+                    checkDatabases(server.logins().local(), databases)
                             ? Instant.MAX
                             : server.now().plus(RETRY);
             libc = found.values().stream().anyMatch(Locales::unversioned) ? libcVersion() : null;
@@ -87,7 +87,7 @@ final class LocaleCheck implements ServerCheck {
     }
 
     /// @return false if the server was too busy, so that another attempt is needed
-    private boolean visit(Sql.Target local, List<String> databases) {
+    private boolean checkDatabases(Sql.Target local, List<String> databases) {
         try (Connection session = Sql.open(local)) {
             found.put(CLUSTER, Locales.ofDatabases(session));
             visited.add(local.database());
@@ -100,7 +100,7 @@ final class LocaleCheck implements ServerCheck {
             if (visited.contains(database)) {
                 continue;
             }
-            try (Connection session = Sql.open(local.into(database))) {
+            try (Connection session = Sql.open(local.withDatabase(database))) {
                 found.put(database, Locales.ofCollations(session));
             } catch (SQLException e) {
                 // A login that waits for a lock keeps its connection slot, so do not start another.
@@ -115,12 +115,12 @@ final class LocaleCheck implements ServerCheck {
 
     private static boolean isBusy(SQLException e) {
         LOG.log(System.Logger.Level.DEBUG, "Could not check the locales: {0}", Sql.problem(e));
-        return Sql.isUnanswered(e) || Sql.isStarting(e) || Sql.isFull(e);
+        return Sql.isUnanswered(e) || Sql.isStarting(e) || Sql.isTooManyConnections(e);
     }
 
     private static @Nullable String libcVersion() throws InterruptedException {
         CommandResult result =
-                new CommandRunner().run(Command.of("getconf", "GNU_LIBC_VERSION"), Binaries.QUICK);
+                new CommandRunner().run(Command.of("getconf", "GNU_LIBC_VERSION"), Binaries.SHORT_TIMEOUT);
         return result.succeeded() ? result.out().strip() : null;
     }
 

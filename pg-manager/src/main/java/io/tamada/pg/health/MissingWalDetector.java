@@ -11,7 +11,7 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.OpenWal;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerLog;
@@ -33,20 +33,20 @@ import org.jspecify.annotations.Nullable;
 /// local WAL left to replay, the detector requests that segment from the source.
 final class MissingWalDetector {
 
-    private static final Duration STALL = Duration.ofSeconds(5);
+    private static final Duration STALL_DELAY = Duration.ofSeconds(5);
 
     private static final Duration RETRY_DELAY = JobKind.WAL_SUPPLY.interval();
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration CONTROL_FILE_TIMEOUT = Duration.ofSeconds(3);
 
     private final Job job;
     private final PgInstance instance;
     private final Logins logins;
     private final LocalWal localWal;
-    private final Changes changes;
-    private @Nullable Wait wait;
+    private final ChangeNotifier changes;
+    private @Nullable ReplayStall currentStall;
 
     /// The stall to investigate at the source, according to the last probe; null if there is none.
-    private @Nullable Wait toExamine;
+    private @Nullable ReplayStall toExamine;
 
     private @Nullable Result finding;
     private @Nullable String error;
@@ -67,15 +67,15 @@ final class MissingWalDetector {
         }
     }
 
-    /// @param gone the segment that the server needs and its source has removed; null for none
+    /// @param removedSegment the segment that the server needs and its source has removed; null for none
     /// @param delayed whether the server is delaying the replay of WAL that it has
     /// @param error why it cannot stream; null if unknown
-    record Diagnosis(@Nullable String gone, boolean delayed, @Nullable String error) {}
+    record Diagnosis(@Nullable String removedSegment, boolean delayed, @Nullable String error) {}
 
     /// A period in which the standby has not advanced.
     ///
     /// @param furthest the furthest segment at which recovery was seen; null if it was seen at none
-    private record Wait(@Nullable String furthest, Source source, long sinceNanos) {}
+    private record ReplayStall(@Nullable String furthest, Source source, long sinceNanos) {}
 
     private record Result(String problem, boolean archive, long sinceNanos) {}
 
@@ -84,7 +84,7 @@ final class MissingWalDetector {
             PgInstance instance,
             Logins logins,
             LocalWal localWal,
-            Changes changes) {
+            ChangeNotifier changes) {
         this.instance = instance;
         this.logins = logins;
         this.localWal = localWal;
@@ -105,7 +105,7 @@ final class MissingWalDetector {
 
     /// Resets the detector when WAL is arriving or there is no source.
     synchronized void reset() {
-        wait = null;
+        currentStall = null;
         finding = null;
         error = null;
         delayed = false;
@@ -149,7 +149,7 @@ final class MissingWalDetector {
         if (startup == null) {
             return;
         }
-        Wait due = due(OpenWal.ofRecovery(startup), source);
+        ReplayStall due = due(OpenWal.ofRecovery(startup), source);
         // No diagnosis is possible while restore_command is running.
         if (!startup.listedChildren().isEmpty()) {
             synchronized (this) {
@@ -165,19 +165,19 @@ final class MissingWalDetector {
     /// Requests the segment from the source, if the last probe has found a stall. Returns
     /// immediately.
     synchronized void maintain() {
-        Wait due = toExamine;
+        ReplayStall due = toExamine;
         toExamine = null;
-        if (due != null && due.equals(wait)) {
-            job.poll(RETRY_DELAY, () -> answered(due, examine(due.source())));
+        if (due != null && due.equals(currentStall)) {
+            job.poll(RETRY_DELAY, () -> recordDiagnosis(due, examine(due.source())));
         }
     }
 
     /// Returns the stall to investigate at the source now; null if no check is due.
     ///
     /// @param segment the segment that recovery is reading; null if unknown
-    private synchronized @Nullable Wait due(@Nullable String segment, Source source) {
+    private synchronized @Nullable ReplayStall due(@Nullable String segment, Source source) {
         long now = instance.time().nanos();
-        Wait known = wait;
+        ReplayStall known = currentStall;
         String furthest = known == null ? null : known.furthest();
         // A record that continues in the next segment is reread from its start on each attempt.
         boolean further =
@@ -187,24 +187,24 @@ final class MissingWalDetector {
         if (known == null || further || !known.source().equals(source)) {
             finding = null;
             job.dueIn(Duration.ZERO);
-            wait = new Wait(segment, source, now);
+            currentStall = new ReplayStall(segment, source, now);
             return null;
         }
         if (furthest == null) {
-            known = new Wait(segment, source, known.sinceNanos());
-            wait = known;
+            known = new ReplayStall(segment, source, known.sinceNanos());
+            currentStall = known;
         }
-        return now - known.sinceNanos() < STALL.toNanos() ? null : known;
+        return now - known.sinceNanos() < STALL_DELAY.toNanos() ? null : known;
     }
 
-    private void answered(Wait about, Diagnosis diagnosis) {
+    private void recordDiagnosis(ReplayStall about, Diagnosis diagnosis) {
         String problem =
-                diagnosis.gone() == null
+                diagnosis.removedSegment() == null
                         ? null
                         : "the next required WAL segment %s has been removed from %s"
-                                .formatted(diagnosis.gone(), about.source());
+                                .formatted(diagnosis.removedSegment(), about.source());
         synchronized (this) {
-            Wait known = wait;
+            ReplayStall known = currentStall;
             if (known == null || known.sinceNanos() != about.sinceNanos()) {
                 return;
             }
@@ -225,13 +225,13 @@ final class MissingWalDetector {
     Diagnosis examine(Source source) {
         String name = null;
         try {
-            ControlFile.Read control = instance.control().recent(ANSWER);
+            ControlFile.ControlFileContent control = instance.control().recent(CONTROL_FILE_TIMEOUT);
             WalSegment segment =
                     control == null || localWal.hasMoreToReplay()
                             ? null
-                            : localWal.needed(control, source.position());
+                            : localWal.nextNeededSegment(control, source.position());
             if (segment == null) {
-                return new Diagnosis(null, localWal.holdsBack(), null);
+                return new Diagnosis(null, localWal.isReplayHeldBack(), null);
             }
             name = WalSegment.name(segment.timeline(), segment.start(), segment.size());
             try (RemoteSession connection = logins.open(logins.replication(source.address()))) {
@@ -250,7 +250,7 @@ final class MissingWalDetector {
                     ServerLog.lastReplicationError(
                             ServerLog.file(instance.settings(), instance.data())));
         } catch (SQLException e) {
-            return new Diagnosis(WalStream.isGone(e) ? name : null, false, Sql.problem(e));
+            return new Diagnosis(WalStream.isSegmentRemoved(e) ? name : null, false, Sql.problem(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new Diagnosis(null, false, null);

@@ -7,7 +7,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.time.Deadline;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.util.concurrent.Semaphore;
@@ -21,12 +21,12 @@ final class PositionProbe {
 
     /// Allows one query at a time. The HA loop uses the same session, and must not wait behind many
     /// requests.
-    private final Semaphore turn = new Semaphore(1, true);
+    private final Semaphore queryLock = new Semaphore(1, true);
 
     private final DataDirectory data;
-    private final KeptSession sql;
+    private final PersistentSession sql;
 
-    PositionProbe(DataDirectory data, KeptSession sql) {
+    PositionProbe(DataDirectory data, PersistentSession sql) {
         this.data = data;
         this.sql = sql;
     }
@@ -34,16 +34,16 @@ final class PositionProbe {
     /// See [io.tamada.ha.port.PostgresControl#recheck].
     @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by) throws InterruptedException {
         LocalPostgres.Server server = seen.running();
-        if (server == null || !turn.tryAcquire(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
+        if (server == null || !queryLock.tryAcquire(by.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
             return null;
         }
         try {
-            return probe.ask(sql, by.remaining()) instanceof SqlProbe.Result.Answered(var facts)
+            return probe.probe(sql, by.remaining()) instanceof SqlProbe.Result.Answered(var facts)
                             && facts.startedAt().equals(server.postmasterStart())
                     ? advanced(seen, facts)
                     : null;
         } finally {
-            turn.release();
+            queryLock.release();
         }
     }
 
@@ -64,14 +64,14 @@ final class PositionProbe {
     private @Nullable Standby standby(Standby seen, SqlProbe.Facts facts) {
         SqlProbe.Recovery recovery = facts.recovery();
         boolean moved = !Lsn.max(recovery.received(), recovery.replayed()).equals(seen.position());
-        if (moved && mayHaveLeft(seen.timeline())) {
+        if (moved && mayHaveLeftTimeline(seen.timeline())) {
             return null;
         }
         return new Standby(
                 seen.server(),
                 // The HA loop may know from the files that the standby has replayed its own WAL.
                 recovery.received().isZero()
-                                && !seen.isReplayingOwn()
+                                && !seen.isReplayingLocalWal()
                                 && !recovery.replayed().isBefore(seen.received())
                         ? recovery.replayed()
                         : recovery.received(),
@@ -85,7 +85,7 @@ final class PositionProbe {
 
     /// Whether the standby may have switched to a later timeline. It fetches the history file of a
     /// timeline before its WAL.
-    private boolean mayHaveLeft(@Nullable Timeline timeline) {
+    private boolean mayHaveLeftTimeline(@Nullable Timeline timeline) {
         return timeline == null
                 || new HistoryFiles(data).newest(timeline.value()) > timeline.value();
     }

@@ -15,16 +15,16 @@ import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.replication.Replication;
-import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.server.FileState;
+import io.tamada.pg.server.ConfigFileState;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ServerRun;
-import io.tamada.pg.sql.KeptSession;
-import io.tamada.pg.timeline.OwnWal;
+import io.tamada.pg.server.ServerLifecycle;
+import io.tamada.pg.sql.PersistentSession;
+import io.tamada.pg.timeline.LocalWalReplay;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,16 +38,16 @@ public final class Probes {
 
     /// The result of one probe.
     ///
-    /// @param asked the state that the server itself has reported
+    /// @param reported the state that the server itself has reported
     /// @param seen the state for the policy, which may be completed from the server's files
     /// @param orphans whether children of a dead postmaster are left
-    public record Look(LocalPostgres asked, LocalPostgres seen, boolean orphans) {}
+    public record ProbedState(LocalPostgres reported, LocalPostgres seen, boolean orphans) {}
 
     private final PgInstance instance;
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final TargetTimeline target;
     private final ServerStateProbe state;
-    private final ServerAnswers answers;
+    private final RunningStateReader stateReader;
     private final ClosedStandbyProbe closed;
     private final MissingWalDetector walDetector;
     private final HealthWatch health;
@@ -55,7 +55,7 @@ public final class Probes {
     private final ServerChecks checks;
     private final PositionProbe positions;
     private final ParameterPause parameterPause;
-    private final ReplayTime replay = new ReplayTime();
+    private final ReplayTimeEstimator replay = new ReplayTimeEstimator();
 
     private volatile Result last = new Result(false, false, false, false, false, null, null);
 
@@ -75,21 +75,21 @@ public final class Probes {
             Background background,
             PgInstance instance,
             CommandRunner runner,
-            KeptSession sql,
+            PersistentSession sql,
             Logins logins,
             DataStore store,
             DataCreation creation,
             Checkpointer checkpointer,
             ClosedStandby closedStandby,
-            OwnWal ownWal,
+            LocalWalReplay ownWal,
             TargetTimeline target,
             Supplier<List<Path>> editedFiles,
             Replication replication,
             ServerRole role,
-            ServerRun run,
-            FileState fileState,
+            ServerLifecycle run,
+            ConfigFileState fileState,
             HostFaults hostFaults,
-            Changes changes) {
+            ChangeNotifier changes) {
         this.instance = instance;
         this.sql = sql;
         this.target = target;
@@ -97,8 +97,8 @@ public final class Probes {
                 new MissingWalDetector(
                         background, instance, logins, new LocalWal(instance, sql), changes);
         StandbyTimeline timelines = new StandbyTimeline(instance.data(), logins);
-        answers =
-                new ServerAnswers(
+        stateReader =
+                new RunningStateReader(
                         instance,
                         checkpointer,
                         ownWal,
@@ -110,7 +110,7 @@ public final class Probes {
         StoppedProbe stopped = new StoppedProbe(instance, store, run, hostFaults);
         state =
                 new ServerStateProbe(
-                        instance, sql, creation, run, role, changes, stopped, answers, walDetector);
+                        instance, sql, creation, run, role, changes, stopped, stateReader, walDetector);
         closed = new ClosedStandbyProbe(instance, closedStandby, creation, role, fileState);
         ConnectionCheck connections =
                 new ConnectionCheck(background, instance.postmaster(), logins, sql, changes);
@@ -123,24 +123,24 @@ public final class Probes {
         parameterPause = new ParameterPause(instance.control(), sql);
     }
 
-    public Look look(Deadline by) throws InterruptedException {
+    public ProbedState probe(Deadline by) throws InterruptedException {
         ServerStateProbe.Result probed = state.look(by);
-        LocalPostgres asked = probed.seen();
-        ServerAnswers.Details details = answers.last();
+        LocalPostgres reported = probed.seen();
+        RunningStateReader.Details details = stateReader.last();
         LocalPostgres.Standby byFiles =
-                asked instanceof LocalPostgres.Starting ? closed.look() : null;
-        LocalPostgres seen = target.checked(byFiles == null ? asked : byFiles);
+                reported instanceof LocalPostgres.Starting ? closed.probe() : null;
+        LocalPostgres seen = target.checked(byFiles == null ? reported : byFiles);
         boolean walGap = target.hasGap(seen);
-        boolean paused = asked instanceof LocalPostgres.Standby standby && standby.replayPaused();
+        boolean paused = reported instanceof LocalPostgres.Standby standby && standby.replayPaused();
         boolean delaysReplay = details.delaysReplay() && !(paused && parameterPause.isInEffect(by));
-        if (answers.takeReload()) {
+        if (stateReader.takeReload()) {
             health.reloaded();
             checks.reloaded();
         }
         health.update(seen);
         standbys.update(seen, instance.clusterSettings());
-        checks.update(asked);
-        Lsn redo = asked.running() == null ? null : details.redo();
+        checks.update(reported);
+        Lsn redo = reported.running() == null ? null : details.redo();
         last =
                 new Result(
                         seen instanceof LocalPostgres.Primary,
@@ -149,12 +149,12 @@ public final class Probes {
                         walGap,
                         delaysReplay,
                         redo,
-                        WalSpace.shortage(instance.data(), sql, asked, redo));
+                        WalSpace.shortage(instance.data(), sql, reported, redo));
         replay.update(
-                asked,
+                reported,
                 details.recoveryConflict() || checks.delaysReplay(),
                 instance.time().nanos());
-        return new Look(asked, seen, probed.orphans());
+        return new ProbedState(reported, seen, probed.orphans());
     }
 
     /// Starts the background checks that are due after the last probe. Returns immediately.
@@ -168,17 +168,17 @@ public final class Probes {
     /// See [io.tamada.ha.port.PostgresControl#recheck].
     public @Nullable LocalPostgres recheck(LocalPostgres seen, Deadline by)
             throws InterruptedException {
-        LocalPostgres asked = positions.recheck(seen, by);
+        LocalPostgres reported = positions.recheck(seen, by);
         LocalPostgres.Standby byFiles =
-                asked == null && last.refusesQueries() ? closed.look() : null;
+                reported == null && last.refusesQueries() ? closed.probe() : null;
         return byFiles != null && Objects.equals(byFiles.timeline(), seen.timeline())
                 ? byFiles
-                : asked;
+                : reported;
     }
 
     /// Returns the history of a running server's timeline; null if unknown.
     public @Nullable TimelineHistory history(LocalPostgres seen) {
-        return answers.history(seen);
+        return stateReader.history(seen);
     }
 
     public void taskBegins(PostgresTask task) {
@@ -192,13 +192,13 @@ public final class Probes {
     /// Returns a builder with the facts about the server.
     public PostgresFacts.Builder facts() {
         Result result = last;
-        ServerAnswers.Details details = answers.last();
+        RunningStateReader.Details details = stateReader.last();
         return PostgresFacts.builder()
                 .missingWal(walDetector.missing())
                 .health(health.health())
                 .commitsWait(standbys.commitsWait())
                 .asynchronousDefaults(details.asynchronousDefaults())
-                .slotsAhead(answers.slotsAhead())
+                .slotsAhead(stateReader.slotsAhead())
                 .recoveryConflict(details.recoveryConflict())
                 .delaysReplay(result.delaysReplay())
                 .redo(result.redo())
@@ -210,7 +210,7 @@ public final class Probes {
     public List<Finding> problems() {
         return Stream.of(
                         checks.findings(),
-                        answers.problems(),
+                        stateReader.problems(),
                         last.refusesQueries()
                                 ? List.of(ClosedStandbyProbe.PROBLEM)
                                 : List.<Finding>of())
@@ -225,10 +225,10 @@ public final class Probes {
 
     /// Returns the results of the periodic checks of the running server.
     public MemberObservations observations() {
-        ServerAnswers.Details details = answers.last();
+        RunningStateReader.Details details = stateReader.last();
         return checks.observations(last.isPrimary() && !details.asynchronousDefaults()).toBuilder()
                 .backlog(replay.backlog())
-                .slotsAhead(answers.slotsAhead())
+                .slotsAhead(stateReader.slotsAhead())
                 .slotsMissing(details.slotsMissing())
                 .build();
     }

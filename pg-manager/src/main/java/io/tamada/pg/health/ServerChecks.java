@@ -14,7 +14,7 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,13 +54,13 @@ public final class ServerChecks {
         return Stream.<ServerCheck>concat(
                         Stream.of(ServerCondition.values()),
                         Stream.of(
-                                new EditedFiles(editedFiles),
-                                new ReadOnlyDefaults(),
-                                new ServerCertificates(),
-                                new TrustedLogins(),
+                                new EditedFilesCheck(editedFiles),
+                                new ReadOnlyCheck(),
+                                new ServerCertificateCheck(),
+                                new TrustRulesCheck(),
                                 new LocaleCheck(),
-                                new CommitDurability(),
-                                new ServerFacts()))
+                                new SynchronousCommitCheck(),
+                                new ServerFactsCheck()))
                 .toList();
     }
 
@@ -129,7 +129,7 @@ public final class ServerChecks {
     private final Supplier<ServerSettings> settings;
     private final ConfigFiles files;
     private final Logins logins;
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final Supplier<List<Path>> editedFiles;
     private final StalledStandbys stalls = new StalledStandbys();
 
@@ -150,7 +150,7 @@ public final class ServerChecks {
             Supplier<ServerSettings> settings,
             ConfigFiles files,
             Logins logins,
-            KeptSession sql,
+            PersistentSession sql,
             Supplier<List<Path>> editedFiles) {
         this.settings = settings;
         this.files = files;
@@ -163,7 +163,7 @@ public final class ServerChecks {
     }
 
     /// Runs every check now, on the server that these settings describe.
-    public static Report once(ServerSettings settings, KeptSession sql, Instant now)
+    public static Report once(ServerSettings settings, PersistentSession sql, Instant now)
             throws SQLException, InterruptedException {
         boolean primary = "f".equals(sql.one("SELECT pg_is_in_recovery()"));
         CheckedServer server =

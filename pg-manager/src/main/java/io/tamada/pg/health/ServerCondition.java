@@ -6,7 +6,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.pg.format.ServerMessages;
 import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.settings.RunningValue;
-import io.tamada.pg.sql.OldNames;
+import io.tamada.pg.sql.XlogNames;
 import io.tamada.pg.sql.RequiredStandbys;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
@@ -31,7 +31,7 @@ enum ServerCondition implements ServerCheck {
             "correct the file and run tamadactl reload; PostgreSQL would not start with it") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
-            return sentences(
+            return firstColumn(
                     server,
                     """
                     SELECT concat_ws(': ', f.sourcefile || ' line ' || f.sourceline, f.name, f.error)
@@ -94,7 +94,7 @@ enum ServerCondition implements ServerCheck {
             List<String> found = new ArrayList<>();
             if (version >= 100_000) {
                 found.addAll(
-                        sentences(
+                        firstColumn(
                                 server,
                                 query.formatted(
                                         includes ? "file_name" : "current_setting('hba_file')",
@@ -103,7 +103,7 @@ enum ServerCondition implements ServerCheck {
             }
             if (version >= 150_000) {
                 found.addAll(
-                        sentences(
+                        firstColumn(
                                 server,
                                 query.formatted(
                                         includes ? "file_name" : "current_setting('ident_file')",
@@ -121,7 +121,7 @@ enum ServerCondition implements ServerCheck {
             "end old transactions, prepared transactions and unused slots, then run VACUUM in the databases with the highest age(datfrozenxid) or mxid_age(datminmxid)") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
-            return sentences(
+            return firstColumn(
                     server,
                     """
                     SELECT DISTINCT 'fewer than 40 million transaction or multixact IDs are left; the primary refuses writes before they run out'
@@ -138,7 +138,7 @@ enum ServerCondition implements ServerCheck {
             "increase max_wal_senders and restart all members, or disconnect a consumer in pg_stat_replication") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
-            return sentences(
+            return firstColumn(
                     server,
                     """
                     SELECT 'all ' || current_setting('max_wal_senders') || ' connections that max_wal_senders allows are in use,'
@@ -156,7 +156,7 @@ enum ServerCondition implements ServerCheck {
             "correct archive_command or repair the archive; the PostgreSQL log has the error. Until then WAL accumulates, and backups lack the latest commits") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
-            return sentences(
+            return firstColumn(
                     server,
                     """
                     SELECT 'WAL archiving ' || CASE WHEN failing THEN 'fails at ' || last_failed_wal
@@ -184,7 +184,7 @@ enum ServerCondition implements ServerCheck {
             "configure archiving, run tamadactl restart CLUSTER --rolling, and take a base backup; if this cluster must not archive, set archive_mode to off") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
-            return sentences(
+            return firstColumn(
                     server,
                     """
                     SELECT 'WAL is not archived: ' || CASE WHEN pending_restart THEN 'archive_mode waits for a restart'
@@ -207,9 +207,9 @@ enum ServerCondition implements ServerCheck {
             "let its consumer catch up; only if it is gone for good, remove the slot; max_slot_wal_keep_size sets a limit") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
-            return sentences(
+            return firstColumn(
                     server,
-                    OldNames.in(
+                    XlogNames.translate(
                             version,
                             """
                             SELECT 'replication slot ' || slot_name || ' retains more than ' || pg_size_pretty(bytes) || ' of WAL'
@@ -251,7 +251,7 @@ enum ServerCondition implements ServerCheck {
             "check the disk, the network and the WAL replay of the synchronous standbys") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
-            return sentences(
+            return firstColumn(
                     server,
                     """
                     SELECT concat('a commit of process ', pid, ' waits for a synchronous standby; ',
@@ -272,7 +272,7 @@ enum ServerCondition implements ServerCheck {
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
             return version < 170_000
                     ? List.of()
-                    : sentences(
+                    : firstColumn(
                             server,
                             """
                             SELECT 'logical decoding of the failover slots waits for slot ' || listed || ' in synchronized_standby_slots, which '
@@ -294,7 +294,7 @@ enum ServerCondition implements ServerCheck {
             "add the plugin to output_plugin_libraries in postgresql.parameters") {
         @Override
         List<String> differences(Connection server, int version, Path conf) throws SQLException {
-            return sentences(
+            return firstColumn(
                     server,
                     """
                     SELECT 'logical slot ' || slot_name || ' cannot be read on this server, because output_plugin_libraries does not list ' || plugin
@@ -342,7 +342,7 @@ enum ServerCondition implements ServerCheck {
     abstract List<String> differences(Connection server, int version, Path conf)
             throws SQLException;
 
-    static List<String> sentences(Connection server, String query) throws SQLException {
+    static List<String> firstColumn(Connection server, String query) throws SQLException {
         List<String> found = new ArrayList<>();
         try (Statement statement = server.createStatement();
                 ResultSet rows = statement.executeQuery(query)) {

@@ -5,12 +5,12 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.pg.data.DataCreation;
 import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.DataDirectory;
-import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ServerRun;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.server.ServerLifecycle;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.SqlProbe;
 import java.time.Duration;
 
@@ -26,13 +26,13 @@ final class ServerStateProbe {
 
     private final SqlProbe probe = new SqlProbe();
     private final PgInstance instance;
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final DataCreation creation;
-    private final ServerRun run;
+    private final ServerLifecycle run;
     private final ServerRole role;
-    private final Changes changes;
+    private final ChangeNotifier changes;
     private final StoppedProbe stopped;
-    private final ServerAnswers answers;
+    private final RunningStateReader stateReader;
     private final MissingWalDetector walDetector;
     // What the probe in progress has found.
     private boolean passwordRejected;
@@ -44,13 +44,13 @@ final class ServerStateProbe {
 
     ServerStateProbe(
             PgInstance instance,
-            KeptSession sql,
+            PersistentSession sql,
             DataCreation creation,
-            ServerRun run,
+            ServerLifecycle run,
             ServerRole role,
-            Changes changes,
+            ChangeNotifier changes,
             StoppedProbe stopped,
-            ServerAnswers answers,
+            RunningStateReader stateReader,
             MissingWalDetector walDetector) {
         this.instance = instance;
         this.sql = sql;
@@ -59,7 +59,7 @@ final class ServerStateProbe {
         this.role = role;
         this.changes = changes;
         this.stopped = stopped;
-        this.answers = answers;
+        this.stateReader = stateReader;
         this.walDetector = walDetector;
     }
 
@@ -69,7 +69,7 @@ final class ServerStateProbe {
         orphans = false;
         LocalPostgres seen = probe(by.within(PROBE_MAX));
         if (!(seen instanceof LocalPostgres.Stopped)) {
-            stopped.left();
+            stopped.clearFaults();
         }
         return new Result(seen, passwordRejected, orphans);
     }
@@ -95,12 +95,12 @@ final class ServerStateProbe {
         if (running.fault() != null) {
             // The files at the path may be those of another server.
             DataDirectory own = new DataDirectory(running.process().directory());
-            return unseen(role.wasPrimary() || !own.hasStandbySignal(), running.fault());
+            return unknownState(role.wasPrimary() || !own.hasStandbySignal(), running.fault());
         }
         return switch (running.file().status()) {
             case "stopping" -> stopping(within);
             case "starting", "standby" -> starting(within);
-            default -> asked(within);
+            default -> queryServer(within);
         };
     }
 
@@ -110,20 +110,20 @@ final class ServerStateProbe {
 
     private LocalPostgres down(Deadline within) throws InterruptedException {
         boolean crashed = run.hasCrashed();
-        sql.drop();
+        sql.disconnect();
         walDetector.reset();
         // Children of a dead postmaster could still acknowledge a commit, so the server is reported
         // as stopped only after they are killed.
         orphans = instance.postmaster().hasOrphans();
         if (orphans) {
-            return unseen(true, "the postmaster has exited, but its children are still running");
+            return unknownState(true, "the postmaster has exited, but its children are still running");
         }
         run.delayEnded();
-        return stopped.look(crashed, within);
+        return stopped.probe(crashed, within);
     }
 
     private LocalPostgres stopping(Deadline within) throws InterruptedException {
-        sql.drop();
+        sql.disconnect();
         return new LocalPostgres.Stopping(
                 instance.control().ifKnown(within.remaining()), wasPrimary());
     }
@@ -135,8 +135,8 @@ final class ServerStateProbe {
                 instance.control().ifKnown(within.remaining()), standby, role.upstream(), elapsed);
     }
 
-    private LocalPostgres asked(Deadline within) throws InterruptedException {
-        SqlProbe.Result result = probe.ask(sql, within.remaining().plus(PROBE_MIN));
+    private LocalPostgres queryServer(Deadline within) throws InterruptedException {
+        SqlProbe.Result result = probe.probe(sql, within.remaining().plus(PROBE_MIN));
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -144,7 +144,7 @@ final class ServerStateProbe {
                 result instanceof SqlProbe.Result.Failed failed && failed.passwordRejected();
         return switch (result) {
             // Before PostgreSQL 10 the PID file does not distinguish starting from stopping.
-            case SqlProbe.Result.NotYet() -> run.isLeaving() ? stopping(within) : starting(within);
+            case SqlProbe.Result.NotAcceptingConnections() -> run.isStopRequested() ? stopping(within) : starting(within);
 
             case SqlProbe.Result.Failed(String problem, _) -> unresponsive(within, problem);
             // Sessions briefly outlive a killed postmaster and report that its standbys are gone.
@@ -152,7 +152,7 @@ final class ServerStateProbe {
                     down(within);
             case SqlProbe.Result.Answered(SqlProbe.Facts facts) -> {
                 run.delayEnded();
-                yield answers.read(facts);
+                yield stateReader.read(facts);
             }
         };
     }
@@ -163,14 +163,14 @@ final class ServerStateProbe {
             return down(within);
         }
         Duration elapsed = run.seenUnresponsive(instance.time().nanos());
-        ControlFile.Read read = instance.control().recent(within.remaining());
+        ControlFile.ControlFileContent read = instance.control().recent(within.remaining());
         return new LocalPostgres.Unresponsive(
                 read == null ? null : read.control(), wasPrimary(), elapsed, problem);
     }
 
     /// Returns the state for a server whose processes are running, but cannot be examined through
     /// the data directory.
-    private LocalPostgres unseen(boolean wasPrimary, String problem) {
+    private LocalPostgres unknownState(boolean wasPrimary, String problem) {
         return new LocalPostgres.Unresponsive(
                 null, wasPrimary, run.seenUnresponsive(instance.time().nanos()), problem);
     }

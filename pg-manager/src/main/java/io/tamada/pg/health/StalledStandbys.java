@@ -24,7 +24,7 @@ final class StalledStandbys {
     List<String> update(LocalPostgres seen, long now) {
         Map<Position, Long> behind = new HashMap<>();
         Set<String> stalled = new TreeSet<>();
-        Set<String> sound = new HashSet<>();
+        Set<String> healthy = new HashSet<>();
         if (seen instanceof LocalPostgres.Primary primary) {
             for (WalSender sender : primary.server().senders()) {
                 Lsn flushed = sender.flush();
@@ -34,12 +34,12 @@ final class StalledStandbys {
                     since = sinceNanos.getOrDefault(position, now);
                     behind.put(position, since);
                 }
-                (now - since >= LIMIT.toNanos() ? stalled : sound).add(sender.applicationName());
+                (now - since >= LIMIT.toNanos() ? stalled : healthy).add(sender.applicationName());
             }
         }
         sinceNanos = behind;
         // A standby that has reconnected may still have its old WAL sender.
-        stalled.removeAll(sound);
+        stalled.removeAll(healthy);
         return List.copyOf(stalled);
     }
 }

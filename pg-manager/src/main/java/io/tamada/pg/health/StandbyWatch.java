@@ -6,9 +6,9 @@ import io.tamada.ha.model.WalSender;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
-import io.tamada.pg.server.Changes;
-import io.tamada.pg.sql.KeptSession;
-import io.tamada.pg.sql.OldNames;
+import io.tamada.pg.server.ChangeNotifier;
+import io.tamada.pg.sql.PersistentSession;
+import io.tamada.pg.sql.XlogNames;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -28,8 +28,8 @@ final class StandbyWatch {
     /// @param blockedAt the position of the standby for which commits wait; null if none do
     private record Sample(long standbys, long spares, @Nullable String blockedAt) {}
 
-    private final KeptSession session;
-    private final Changes changes;
+    private final PersistentSession session;
+    private final ChangeNotifier changes;
     private final Job job;
 
     private volatile @Nullable Target target;
@@ -37,7 +37,7 @@ final class StandbyWatch {
     /// The position of the standby for which commits waited at the last poll; null if none waited.
     private volatile @Nullable String blockedAt;
 
-    StandbyWatch(Background background, KeptSession session, Changes changes) {
+    StandbyWatch(Background background, PersistentSession session, ChangeNotifier changes) {
         job = background.job(JobKind.STANDBY_WATCH);
         this.session = session;
         this.changes = changes;
@@ -115,7 +115,7 @@ final class StandbyWatch {
     /// synchronous standby's flush position is behind.
     private Sample sample(int version) throws SQLException {
         String query =
-                OldNames.in(
+                XlogNames.translate(
                         version,
                         query(
                                 version < 100_000

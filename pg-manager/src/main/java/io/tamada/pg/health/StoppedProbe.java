@@ -8,7 +8,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.pg.data.DataStore;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.PgInstance;
-import io.tamada.pg.server.ServerRun;
+import io.tamada.pg.server.ServerLifecycle;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,22 +18,22 @@ final class StoppedProbe {
 
     private final PgInstance instance;
     private final DataStore store;
-    private final ServerRun run;
+    private final ServerLifecycle run;
     private final HostFaults hostFaults;
 
-    StoppedProbe(PgInstance instance, DataStore store, ServerRun run, HostFaults hostFaults) {
+    StoppedProbe(PgInstance instance, DataStore store, ServerLifecycle run, HostFaults hostFaults) {
         this.instance = instance;
         this.store = store;
         this.run = run;
         this.hostFaults = hostFaults;
     }
 
-    LocalPostgres look(boolean crashed, Deadline within) throws InterruptedException {
+    LocalPostgres probe(boolean crashed, Deadline within) throws InterruptedException {
         Optional<Finding> fault = instance.postmaster().fault();
         if (fault.isPresent()) {
             return new LocalPostgres.NoData(fault.get().text());
         }
-        LocalPostgres absent = store.absence();
+        LocalPostgres absent = store.noDataResult();
         if (absent != null) {
             return absent;
         }
@@ -62,7 +62,7 @@ final class StoppedProbe {
     }
 
     /// Clears the host faults that concern only a stopped server.
-    void left() {
+    void clearFaults() {
         hostFaults.record(HostFaults.Subject.CONTROL_FILE, null);
         hostFaults.record(HostFaults.Subject.START, null);
     }

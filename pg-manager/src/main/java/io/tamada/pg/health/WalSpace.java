@@ -6,7 +6,7 @@ import io.tamada.ha.model.WalShortage;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.format.WalQueue;
 import io.tamada.pg.format.WalSegment;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.SqlProbe;
 import java.io.IOException;
 import java.sql.Connection;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds out whether the disk for WAL is about to be full, while a physical slot retains old WAL.
 final class WalSpace {
     private static final long RETAINED_MIN = 64L << 20;
-    private static final Duration ANSWER = Duration.ofMillis(500);
+    private static final Duration QUERY_TIMEOUT = Duration.ofMillis(500);
 
     /// The free space that is needed, as a multiple of `max_wal_size`. WAL is removed only at the
     /// end of a checkpoint. Until then a primary writes up to `max_wal_size`, and a standby may
@@ -31,7 +31,7 @@ final class WalSpace {
     /// @return null if there is enough space, no slot retains old WAL, or the server does not
     ///     respond
     static @Nullable WalShortage shortage(
-            DataDirectory data, KeptSession sql, LocalPostgres seen, @Nullable Lsn redo) {
+            DataDirectory data, PersistentSession sql, LocalPostgres seen, @Nullable Lsn redo) {
         LocalPostgres.Server server = seen.running();
         if (server == null
                 || redo == null
@@ -52,7 +52,7 @@ final class WalSpace {
             return null;
         }
         try {
-            Limits limits = sql.call(ANSWER, connection -> limits(connection, server.version()));
+            Limits limits = sql.call(QUERY_TIMEOUT, connection -> limits(connection, server.version()));
             if (free >= RESERVE_FACTOR * limits.maxWalBytes()) {
                 return null;
             }

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class CallbackFailures {
 
     /// The event and the role that are passed to a callback.
-    record Notice(Event event, MemberRole role) {
+    record CallbackArguments(Event event, MemberRole role) {
 
-        private boolean hasSameState(@Nullable Notice other) {
+        private boolean hasSameState(@Nullable CallbackArguments other) {
             return other != null
                     && role == other.role
                     && (event == Event.ON_STOP) == (other.event == Event.ON_STOP);
@@ -28,12 +28,12 @@ final class CallbackFailures {
     }
 
     /// The groups of callbacks whose failures are tracked separately, in the order in which they are retried.
-    private enum Subject {
+    private enum CallbackGroup {
         ROLE,
         RESTART,
         RELOAD;
 
-        static Subject of(Event event) {
+        static CallbackGroup of(Event event) {
             return switch (event) {
                 case ON_START, ON_STOP, ON_ROLE_CHANGE -> ROLE;
                 case ON_RESTART -> RESTART;
@@ -42,37 +42,37 @@ final class CallbackFailures {
         }
     }
 
-    private record Failure(Notice notice, String what) {}
+    private record Failure(CallbackArguments notice, String what) {}
 
-    private final Map<Subject, Failure> failures = new EnumMap<>(Subject.class);
+    private final Map<CallbackGroup, Failure> failures = new EnumMap<>(CallbackGroup.class);
 
     /// The latest event other than a reload, which shows the current state of the server.
-    private @Nullable Notice latest;
+    private @Nullable CallbackArguments latest;
 
     /// Notes an event, whether or not a callback is set for it.
-    synchronized void happened(Notice notice) {
+    synchronized void recordEvent(CallbackArguments notice) {
         if (notice.event() != Event.ON_RELOAD) {
             latest = notice;
         }
     }
 
     /// @param what how the callback has failed; it is published, so it must quote neither the command nor its output
-    synchronized void failed(Notice notice, String what) {
-        failures.put(Subject.of(notice.event()), new Failure(notice, what));
+    synchronized void failed(CallbackArguments notice, String what) {
+        failures.put(CallbackGroup.of(notice.event()), new Failure(notice, what));
     }
 
-    synchronized void succeeded(Notice notice) {
-        Subject subject = Subject.of(notice.event());
+    synchronized void succeeded(CallbackArguments notice) {
+        CallbackGroup subject = CallbackGroup.of(notice.event());
         failures.remove(subject);
-        if (subject == Subject.ROLE) {
-            failures.remove(Subject.RESTART);
+        if (subject == CallbackGroup.ROLE) {
+            failures.remove(CallbackGroup.RESTART);
         }
     }
 
     /// Returns the failed callback to retry at a reload; never `on_reload`, which runs anyway. It forgets callbacks
     /// that are no longer configured, and those whose arguments are outdated: they could put the primary's IP address
     /// on a standby.
-    synchronized @Nullable Notice toRepeat(Predicate<Event> isSet) {
+    synchronized @Nullable CallbackArguments toRepeat(Predicate<Event> isSet) {
         failures.values().removeIf(each -> !isSet.test(each.notice().event()) || isOutdated(each));
         return failures.values().stream()
                 .map(Failure::notice)

@@ -5,7 +5,7 @@ import io.tamada.ha.model.MemberRole;
 import io.tamada.ha.model.internal.Errors;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.port.PlatformThreads;
-import io.tamada.pg.hooks.CallbackFailures.Notice;
+import io.tamada.pg.hooks.CallbackFailures.CallbackArguments;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.settings.ServerSettings;
@@ -42,8 +42,8 @@ public final class Callbacks {
     }
 
     private final CommandRunner runner;
-    private final Lane ordinary = new Lane();
-    private final Lane reloads = new Lane();
+    private final CallbackQueue ordinary = new CallbackQueue();
+    private final CallbackQueue reloads = new CallbackQueue();
     private final CallbackFailures failures = new CallbackFailures();
 
     public Callbacks(CommandRunner runner) {
@@ -51,15 +51,15 @@ public final class Callbacks {
     }
 
     public synchronized void call(ServerSettings settings, Event event, MemberRole role) {
-        Notice notice = new Notice(event, role == MemberRole.PROMOTED ? MemberRole.PRIMARY : role);
-        failures.happened(notice);
+        CallbackArguments notice = new CallbackArguments(event, role == MemberRole.PROMOTED ? MemberRole.PRIMARY : role);
+        failures.recordEvent(notice);
         run(settings, notice);
     }
 
     /// Retries a failed callback, with its current command. A running callback is left alone, unless it has timed out.
     /// The lock keeps the retry from running after a newer event.
     public synchronized void repeatFailed(ServerSettings settings) {
-        Notice failed = failures.toRepeat(event -> isSet(settings, event));
+        CallbackArguments failed = failures.toRepeat(event -> isSet(settings, event));
         if (failed != null && ordinary.isIdleOrOverdue()) {
             run(settings, failed);
         }
@@ -81,7 +81,7 @@ public final class Callbacks {
         return settings.hooks.callbacks().getOrDefault(event.text(), "");
     }
 
-    private void run(ServerSettings settings, Notice notice) {
+    private void run(ServerSettings settings, CallbackArguments notice) {
         Event event = notice.event();
         if (!isSet(settings, event)) {
             return;
@@ -106,7 +106,7 @@ public final class Callbacks {
     }
 
     /// @param timeout the run time after which the callback is reported as a problem
-    private record Call(Notice notice, Command command, Duration timeout) {
+    private record Call(CallbackArguments notice, Command command, Duration timeout) {
 
         /// Patroni's callback for Barman, and therefore ours, exits with 1 for a role that it
         /// skips.
@@ -126,7 +126,7 @@ public final class Callbacks {
     private record Running(Call call, Process process) {}
 
     /// Holds one running callback and at most one waiting callback.
-    private final class Lane {
+    private final class CallbackQueue {
         private @Nullable Running running;
         private @Nullable Call waiting;
         private boolean busy;

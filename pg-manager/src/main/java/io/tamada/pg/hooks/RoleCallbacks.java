@@ -24,10 +24,10 @@ public final class RoleCallbacks {
     private final BiConsumer<Event, MemberRole> scripts;
 
     /// The role that was last passed to a callback; null before the first callback.
-    private @Nullable MemberRole told;
+    private @Nullable MemberRole announcedRole;
 
     /// Whether `on_stop` has run since a role was last announced.
-    private boolean toldStop;
+    private boolean stopAnnounced;
 
     /// The event of a start that has outlasted its task.
     private @Nullable Event deferred;
@@ -57,14 +57,14 @@ public final class RoleCallbacks {
     }
 
     /// Whether a role has been announced to the callbacks yet.
-    public synchronized boolean knowServer() {
-        return told != null;
+    public synchronized boolean hasAnnouncedRole() {
+        return announcedRole != null;
     }
 
     /// A server that starts in another role gets `on_role_change` instead of `on_start`.
     public synchronized void started(MemberRole role) {
-        tell(
-                told == null || told == MemberRole.UNINITIALIZED || isTold(role)
+        runCallback(
+                announcedRole == null || announcedRole == MemberRole.UNINITIALIZED || isAnnounced(role)
                         ? Event.ON_START
                         : Event.ON_ROLE_CHANGE,
                 role);
@@ -84,28 +84,28 @@ public final class RoleCallbacks {
         if (event == Event.ON_START) {
             started(role);
         } else if (event != null) {
-            tell(event, role);
+            runCallback(event, role);
         }
         return event != null;
     }
 
     public synchronized void assumed(MemberRole role) {
-        if (told == null || !isTold(role)) {
+        if (announcedRole == null || !isAnnounced(role)) {
             started(role);
         }
     }
 
     /// A reload that is part of a role change is not announced.
     public synchronized void reloaded(MemberRole role) {
-        if (isTold(role)) {
+        if (isAnnounced(role)) {
             scripts.accept(Event.ON_RELOAD, role);
         }
     }
 
     /// Runs `on_stop`, unless that was done ahead of the stop.
     public synchronized void stopped(MemberRole role) {
-        if (!toldStop) {
-            toldStop = true;
+        if (!stopAnnounced) {
+            stopAnnounced = true;
             changed();
             scripts.accept(Event.ON_STOP, role);
         }
@@ -113,16 +113,16 @@ public final class RoleCallbacks {
 
     /// Notes that a standby leader that the engine has stopped has lost its role.
     public synchronized void steppedDown() {
-        if (told == MemberRole.STANDBY_LEADER && toldStop) {
-            told = MemberRole.DEMOTED;
+        if (announcedRole == MemberRole.STANDBY_LEADER && stopAnnounced) {
+            announcedRole = MemberRole.DEMOTED;
         }
     }
 
     /// Notes that the data is gone, so that the next start is announced as that of a new server, and not as a role
     /// change.
     public synchronized void dataRemoved() {
-        if (told != null && !believeLeader()) {
-            told = MemberRole.UNINITIALIZED;
+        if (announcedRole != null && !isAnnouncedAsLeader()) {
+            announcedRole = MemberRole.UNINITIALIZED;
         }
     }
 
@@ -143,12 +143,12 @@ public final class RoleCallbacks {
     ///
     /// @param assumed the role that the agent has given the server
     public synchronized void announce(boolean leads, Server server, MemberRole assumed) {
-        MemberRole before = told;
+        MemberRole before = announcedRole;
         if (before == null) {
             return;
         }
-        if (!leads && believeLeader()) {
-            lost(before, server);
+        if (!leads && isAnnouncedAsLeader()) {
+            announceLeaseLoss(before, server);
             return;
         }
         MemberRole real =
@@ -161,34 +161,34 @@ public final class RoleCallbacks {
                             assumed;
                     case null, default -> null;
                 };
-        if (real != null && server == Server.UP && (toldStop || !isTold(real))) {
+        if (real != null && server == Server.UP && (stopAnnounced || !isAnnounced(real))) {
             started(real);
         }
     }
 
     /// Announces the loss of the leader lease. A running primary gets `on_stop`, because it is being stopped or is
     /// about to be fenced.
-    private void lost(MemberRole role, Server server) {
+    private void announceLeaseLoss(MemberRole role, Server server) {
         if (server == Server.LEAVING || (role.isPrimary() && server == Server.UP)) {
             stopped(role);
         } else {
-            tell(
+            runCallback(
                     Event.ON_ROLE_CHANGE,
                     server == Server.UP ? MemberRole.REPLICA : MemberRole.DEMOTED);
         }
     }
 
-    private boolean believeLeader() {
-        return !toldStop && (isTold(MemberRole.PRIMARY) || told == MemberRole.STANDBY_LEADER);
+    private boolean isAnnouncedAsLeader() {
+        return !stopAnnounced && (isAnnounced(MemberRole.PRIMARY) || announcedRole == MemberRole.STANDBY_LEADER);
     }
 
-    private boolean isTold(MemberRole role) {
-        return told == role || (told != null && told.isPrimary() && role.isPrimary());
+    private boolean isAnnounced(MemberRole role) {
+        return announcedRole == role || (announcedRole != null && announcedRole.isPrimary() && role.isPrimary());
     }
 
-    private void tell(Event event, MemberRole role) {
-        told = role;
-        toldStop = false;
+    private void runCallback(Event event, MemberRole role) {
+        announcedRole = role;
+        stopAnnounced = false;
         changed();
         scripts.accept(event, role);
     }

@@ -44,20 +44,20 @@ public enum ControlledParameter {
 
     public final String parameter;
     /// The default value; empty for a parameter that the agent derives from other settings.
-    public final String fallback;
+    public final String defaultValue;
     private final Kind kind;
     private final long min;
 
     ControlledParameter(String parameter) {
         this.parameter = parameter;
-        this.fallback = "";
+        this.defaultValue = "";
         this.kind = Kind.FIXED;
         this.min = 0;
     }
 
     ControlledParameter(SharedParameter shared, Kind kind) {
         this.parameter = shared.parameter();
-        this.fallback = shared.defaultValue();
+        this.defaultValue = shared.defaultValue();
         this.kind = kind;
         this.min = shared.minimum();
     }
@@ -74,9 +74,9 @@ public enum ControlledParameter {
 
     /// Returns the default of a controlled parameter; null for any other name and for a fixed
     /// parameter.
-    public static @Nullable String fallback(String name) {
+    public static @Nullable String defaultValue(String name) {
         ControlledParameter controlled = named(name);
-        return controlled == null ? null : controlled.fallback;
+        return controlled == null ? null : controlled.defaultValue;
     }
 
     /// Returns the controlled parameter with this name; null for any other name and for a

@@ -83,7 +83,7 @@ public enum SideFile {
     CLUSTER_RECORD(
             INSIDE,
             "tamada.cluster",
-            "RecordFile",
+            "ClusterRecordFile",
             new Fates(COPIED, COPIED, COPIED, REMOVED),
             "What the member [knows of the cluster](../internals/election.md#a-dcs-or-a-disk-that-went-back-in-time). It is ignored under another scope or name, and in a backup that you have restored."),
     LAST_UPSTREAM(
@@ -107,7 +107,7 @@ public enum SideFile {
     UPGRADE_CATALOGS(
             INSIDE,
             "tamada.upgrade",
-            "Catalogs",
+            "CatalogBundle",
             new Fates(COPIED, COPIED, COPIED, WRITTEN),
             "What the standbys need from one upgrade, until `--finish`. Other upgrades ignore it."),
     BACKLOG(
@@ -143,7 +143,7 @@ public enum SideFile {
             "The start of a timeline, from the leader."),
     RESTORED_HISTORY(
             TEMPORARY, "pg_wal/*.restoring", "ArchivedHistory", "A history file from the archive."),
-    OUTBOX(TEMPORARY, "pg_wal/tamada.outgoing-*", "Outbox", "A file that the agent is archiving."),
+    OUTBOX(TEMPORARY, "pg_wal/tamada.outgoing-*", "StagingDirectory", "A file that the agent is archiving."),
 
     // Beside a directory.
     INTENT(
@@ -197,7 +197,7 @@ public enum SideFile {
     PROGRAMS(
             BESIDE,
             ".programs",
-            "ChosenPrograms",
+            "BinDirOverride",
             new Fates(KEPT, KEPT, KEPT, WRITTEN),
             "The binaries that one cluster needs after an upgrade. It does not apply to data of another version, and is removed when the directory is empty and the DCS has another cluster or none."),
     UPGRADE_WORK(

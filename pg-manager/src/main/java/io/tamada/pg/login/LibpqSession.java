@@ -7,7 +7,7 @@ import io.tamada.ha.model.internal.Values;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandResult;
-import io.tamada.pg.sql.OldNames;
+import io.tamada.pg.sql.XlogNames;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.SessionOptions;
 import io.tamada.pg.sql.Sql;
@@ -41,7 +41,7 @@ final class LibpqSession implements RemoteSession {
 
     private static final Pattern SQLSTATE = Pattern.compile(":  ([0-9A-Z]{5}): ");
 
-    private final Clients clients;
+    private final ClientPrograms clients;
     private final Sql.Target target;
     private final ToolLogin login;
     private int version;
@@ -50,7 +50,7 @@ final class LibpqSession implements RemoteSession {
     /// login took.
     private Duration loginTimeout = CONNECT_TIMEOUT;
 
-    private LibpqSession(Clients clients, Sql.Target target, ToolLogin login) {
+    private LibpqSession(ClientPrograms clients, Sql.Target target, ToolLogin login) {
         this.clients = clients;
         this.target = target;
         this.login = login;
@@ -59,7 +59,7 @@ final class LibpqSession implements RemoteSession {
     /// Opens a session with a first login. libpq gives no SQLSTATE for a failed login, so a failure
     /// is treated as [refused][Sql#isLoginRefused] if the server is
     /// [available][Sql#requireAvailable].
-    static LibpqSession open(Clients clients, Sql.Target target) throws SQLException {
+    static LibpqSession open(ClientPrograms clients, Sql.Target target) throws SQLException {
         LibpqSession session;
         try {
             session =
@@ -105,7 +105,7 @@ final class LibpqSession implements RemoteSession {
     @Override
     public List<Row> rows(String sql) throws SQLException {
         String[] records =
-                psql(OldNames.in(version, sql), target.answerTimeout().plus(loginTimeout), "08006")
+                psql(XlogNames.translate(version, sql), target.responseTimeout().plus(loginTimeout), "08006")
                         .split("\0", -1);
         List<Row> rows = new ArrayList<>();
         for (int i = 0; i < records.length - 1; i++) {

@@ -25,16 +25,16 @@ import java.util.function.Supplier;
 public final class Logins {
 
     private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
     private final PgInstance instance;
     private final ConfigFileWriter fileWriter;
-    private final Clients clients;
+    private final ClientPrograms clients;
 
     public Logins(PgInstance instance, CommandRunner runner) {
         this.instance = instance;
         fileWriter = new ConfigFileWriter(instance.files());
-        clients = new Clients(instance, runner);
+        clients = new ClientPrograms(instance, runner);
     }
 
     /// Returns an instance with fixed settings, for use outside a manager.
@@ -62,7 +62,7 @@ public final class Logins {
     public boolean usesSocket(Supplier<List<String>> hba) {
         return settings().useUnixSocket
                 || (settings().superuser.password() == null
-                        && InitialRules.keepAgentOnSocket(hba.get()));
+                        && InitialRules.requireSocketForAgent(hba.get()));
     }
 
     public Sql.Target local(boolean overSocket) {
@@ -117,7 +117,7 @@ public final class Logins {
                 "Tamada " + settings().name,
                 Sql.Replication.NO,
                 false,
-                ANSWER_TIMEOUT,
+                RESPONSE_TIMEOUT,
                 STATEMENT_TIMEOUT,
                 SessionOptions.ofVersion(
                         instance.data().version().number(), clients.isSuperuser(role)),

@@ -13,8 +13,8 @@ import java.sql.SQLException;
 final class RemoteLogin {
     private RemoteLogin() {}
 
-    static RemoteSession open(Clients clients, Sql.Target target) throws SQLException {
-        if (LibpqEnvironment.ofProcess().beyondDriver(target.role().tls()) != null) {
+    static RemoteSession open(ClientPrograms clients, Sql.Target target) throws SQLException {
+        if (LibpqEnvironment.ofProcess().settingUnsupportedByDriver(target.role().tls()) != null) {
             return LibpqSession.open(clients, target);
         }
         try {
@@ -30,7 +30,7 @@ final class RemoteLogin {
     /// Tries `psql` after the driver has failed. If the server rejects both logins, the exception
     /// gets the driver's SQLSTATE, because libpq reports none.
     private static RemoteSession withLibpq(
-            Clients clients, Sql.Target target, SQLException ofDriver) throws SQLException {
+            ClientPrograms clients, Sql.Target target, SQLException ofDriver) throws SQLException {
         try {
             return LibpqSession.open(clients, target);
         } catch (SQLException e) {

@@ -22,7 +22,7 @@ final class TemporaryLogin {
 
     private static final Duration RELOAD_WAIT = Duration.ofSeconds(5);
     private static final Duration POLL = Duration.ofMillis(20);
-    private static final ReentrantLock FILE = new ReentrantLock();
+    private static final ReentrantLock HBA_LOCK = new ReentrantLock();
 
     private final ConfigFileWriter files;
     private final Postmaster postmaster;
@@ -40,9 +40,9 @@ final class TemporaryLogin {
             if (!Sql.isLoginRefused(e)) {
                 throw e;
             }
-            FILE.lock();
+            HBA_LOCK.lock();
             try {
-                return openAsPeer(target.at(socket.get()));
+                return openAsPeer(target.withAddress(socket.get()));
             } catch (IOException failure) {
                 throw new SQLException(
                         Sql.problem(e)
@@ -54,7 +54,7 @@ final class TemporaryLogin {
                 Thread.currentThread().interrupt();
                 throw e;
             } finally {
-                FILE.unlock();
+                HBA_LOCK.unlock();
             }
         }
     }
@@ -67,7 +67,7 @@ final class TemporaryLogin {
         try {
             files.writeTemporaryRule(new PeerRule(target.role().usernameOrSystemUser()));
             postmaster.signal(Signal.HUP);
-            boolean _ = Wait.until(RELOAD_WAIT, POLL, () -> admits(target));
+            boolean _ = Wait.until(RELOAD_WAIT, POLL, () -> canLogIn(target));
             return Sql.open(target);
         } finally {
             // An interrupt would close the file before it is written.
@@ -80,7 +80,7 @@ final class TemporaryLogin {
         }
     }
 
-    private static boolean admits(Sql.Target target) throws SQLException {
+    private static boolean canLogIn(Sql.Target target) throws SQLException {
         try (Connection _ = Sql.open(target)) {
             return true;
         } catch (SQLException e) {

@@ -31,7 +31,7 @@ public final class ToolLogin implements AutoCloseable {
     }
 
     /// Returns the login of one of PostgreSQL's programs.
-    static ToolLogin to(Clients clients, ServerAddress address, Credentials role, String database)
+    static ToolLogin to(ClientPrograms clients, ServerAddress address, Credentials role, String database)
             throws IOException, InterruptedException {
         ToolLogin login =
                 of(clients, address, role, ConnInfo.to(address, role, database).withKeepalives());
@@ -41,13 +41,13 @@ public final class ToolLogin implements AutoCloseable {
 
     /// Returns the login of a user's script, which gets no session options.
     static ToolLogin forScript(
-            Clients clients, ServerAddress address, Credentials role, String database)
+            ClientPrograms clients, ServerAddress address, Credentials role, String database)
             throws IOException, InterruptedException {
         return of(clients, address, role, ConnInfo.to(address, role, database).withKeepalives());
     }
 
     private static ToolLogin of(
-            Clients clients, ServerAddress address, Credentials role, ConnInfo given)
+            ClientPrograms clients, ServerAddress address, Credentials role, ConnInfo given)
             throws IOException, InterruptedException {
         ScratchDirectory scratch = ScratchDirectory.create("tamada-");
         Path directory = scratch.path();

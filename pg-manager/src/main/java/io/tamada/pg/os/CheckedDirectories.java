@@ -17,25 +17,25 @@ public final class CheckedDirectories {
     /// @param target the path with its symbolic links resolved
     /// @param pinned whether any replacement of the directory is a change. If false, a script may
     ///     delete and recreate it
-    private record Seen(
+    private record DirectoryState(
             @Nullable FileId id,
             Mounts.Mount mount,
             Mounts.Mount above,
             Path target,
             boolean pinned) {}
 
-    private final Map<Path, Seen> seen = new HashMap<>();
+    private final Map<Path, DirectoryState> seen = new HashMap<>();
     private @Nullable String change;
 
     /// Remembers these directories. Call this before their content is examined.
     public synchronized void add(Collection<Path> directories) {
         directories.forEach(
-                directory -> seen.computeIfAbsent(directory, _ -> look(directory, false)));
+                directory -> seen.computeIfAbsent(directory, _ -> inspect(directory, false)));
     }
 
     /// Like [#add], for an existing directory that must not be replaced at all until [#unpin].
     public synchronized void pin(Path directory) throws IOException {
-        Seen now = look(directory, true);
+        DirectoryState now = inspect(directory, true);
         verify();
         seen.put(directory, now);
     }
@@ -44,24 +44,24 @@ public final class CheckedDirectories {
         verify();
         seen.computeIfPresent(
                 directory,
-                (_, last) -> new Seen(last.id(), last.mount(), last.above(), last.target(), false));
+                (_, last) -> new DirectoryState(last.id(), last.mount(), last.above(), last.target(), false));
     }
 
     /// Records that a path no longer leads to the directory that was checked.
-    public synchronized void disown(Path directory) {
+    public synchronized void markChanged(Path directory) {
         change =
                 directory
                         + " is no longer the directory that was checked, as after a late mount; it is left as it is";
     }
 
     /// Accepts the directories to which the paths lead now.
-    public synchronized void renew() {
-        seen.replaceAll((directory, _) -> look(directory, false));
+    public synchronized void acceptCurrent() {
+        seen.replaceAll((directory, _) -> inspect(directory, false));
     }
 
-    private static Seen look(Path directory, boolean pinned) {
+    private static DirectoryState inspect(Path directory, boolean pinned) {
         Path target = Mounts.target(directory);
-        return new Seen(
+        return new DirectoryState(
                 FileId.of(Mounts.nearestExisting(directory)),
                 Mounts.of(directory),
                 Mounts.of(parent(target)),
@@ -75,14 +75,14 @@ public final class CheckedDirectories {
 
     /// Whether a path has ever been seen to lead elsewhere.
     public synchronized boolean hasChanged() {
-        for (Map.Entry<Path, Seen> entry : seen.entrySet()) {
+        for (Map.Entry<Path, DirectoryState> entry : seen.entrySet()) {
             Path directory = entry.getKey();
-            Seen before = entry.getValue();
+            DirectoryState before = entry.getValue();
             if (change != null
                     || Objects.equals(before.id(), FileId.of(Mounts.nearestExisting(directory)))) {
                 continue;
             }
-            Seen now = look(directory, false);
+            DirectoryState now = inspect(directory, false);
             boolean known = !now.mount().equals(Mounts.Mount.UNKNOWN);
             // A script may point a link to another volume. A late mount can also bring a link.
             boolean linked =
@@ -90,7 +90,7 @@ public final class CheckedDirectories {
                             && Mounts.of(parent(before.target())).equals(before.above());
             boolean mounted = known && !linked && !now.mount().equals(before.mount());
             if (before.pinned() || mounted) {
-                disown(directory);
+                markChanged(directory);
             } else if (known) {
                 entry.setValue(now);
             }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param argv the executable and its arguments
 /// @param environment variables added to the agent's environment
 /// @param directory the working directory; null for the agent's
-/// @param lines receives each line of standard error as it arrives, where `\r` also ends a line;
+/// @param errorLines receives each line of standard error as it arrives, where `\r` also ends a line;
 ///     may be null
 /// @param output receives each line of standard output in the same way
 /// @param setting the name under which the output of a user-supplied command is logged; null for
@@ -22,7 +22,7 @@ public record Command(
         List<String> argv,
         Map<String, String> environment,
         @Nullable Path directory,
-        @Nullable Consumer<String> lines,
+        @Nullable Consumer<String> errorLines,
         @Nullable Consumer<String> output,
         @Nullable String setting) {
 
@@ -41,29 +41,29 @@ public record Command(
 
     /// Marks this as a user's command. All its output goes to the log, and nowhere else.
     public Command ofUser(String name) {
-        return new Command(argv, environment, directory, lines, output, name);
+        return new Command(argv, environment, directory, errorLines, output, name);
     }
 
     public Command plus(List<String> arguments) {
         List<String> all = new ArrayList<>(argv);
         all.addAll(arguments);
-        return new Command(all, environment, directory, lines, output, setting);
+        return new Command(all, environment, directory, errorLines, output, setting);
     }
 
     public Command with(String variable, String value) {
         Map<String, String> all = new LinkedHashMap<>(environment);
         all.put(variable, value);
-        return new Command(argv, all, directory, lines, output, setting);
+        return new Command(argv, all, directory, errorLines, output, setting);
     }
 
     public Command with(Map<String, String> variables) {
         Map<String, String> all = new LinkedHashMap<>(environment);
         all.putAll(variables);
-        return new Command(argv, all, directory, lines, output, setting);
+        return new Command(argv, all, directory, errorLines, output, setting);
     }
 
     public Command in(Path where) {
-        return new Command(argv, environment, where, lines, output, setting);
+        return new Command(argv, environment, where, errorLines, output, setting);
     }
 
     public Command onErrorLine(Consumer<String> to) {
@@ -71,7 +71,7 @@ public record Command(
     }
 
     public Command onOutputLine(Consumer<String> to) {
-        return new Command(argv, environment, directory, lines, to, setting);
+        return new Command(argv, environment, directory, errorLines, to, setting);
     }
 
     /// Returns the executable's name without its directory, for messages.

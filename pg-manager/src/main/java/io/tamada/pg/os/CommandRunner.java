@@ -98,13 +98,13 @@ public final class CommandRunner {
     }
 
     /// @param wrapper a program that replaces itself with the command; empty for none
-    /// @param endsWithUs whether an interrupt terminates the command
+    /// @param terminateOnInterrupt whether an interrupt terminates the command
     /// @param onStart receives the PID
     CommandResult run(
             List<String> wrapper,
             Command command,
             Duration atMost,
-            boolean endsWithUs,
+            boolean terminateOnInterrupt,
             LongConsumer onStart)
             throws InterruptedException {
         Child child;
@@ -123,7 +123,7 @@ public final class CommandRunner {
         try {
             boolean ended = process.waitFor(atMost.toNanos(), TimeUnit.NANOSECONDS);
             if (!ended) {
-                end(process);
+                terminate(process);
             }
             int code = ended ? process.exitValue() : CommandResult.TIMED_OUT;
             String errors = child.err().text();
@@ -132,8 +132,8 @@ public final class CommandRunner {
                     child.out().text(),
                     command.setting() == null || errors.isEmpty() ? errors : IN_THE_LOG);
         } catch (InterruptedException e) {
-            if (endsWithUs) {
-                end(process);
+            if (terminateOnInterrupt) {
+                terminate(process);
             }
             throw e;
         } finally {
@@ -147,7 +147,7 @@ public final class CommandRunner {
         ProcessBuilder builder =
                 new ProcessBuilder(
                         Stream.concat(wrapper.stream(), command.argv().stream()).toList());
-        filter(builder.environment());
+        removeAgentVariables(builder.environment());
         builder.environment().putAll(command.environment());
         if (command.directory() != null) {
             builder.directory(command.directory().toFile());
@@ -159,7 +159,7 @@ public final class CommandRunner {
             return new Child(
                     process,
                     new Output(process.getInputStream(), command.output()),
-                    new Output(process.getErrorStream(), command.lines()));
+                    new Output(process.getErrorStream(), command.errorLines()));
         }
         ProcessBuilder relay =
                 new ProcessBuilder(RELAY).redirectError(ProcessBuilder.Redirect.DISCARD);
@@ -179,7 +179,7 @@ public final class CommandRunner {
     }
 
     /// Removes the agent's own environment variables, which may contain secrets.
-    public static void filter(Map<String, String> environment) {
+    public static void removeAgentVariables(Map<String, String> environment) {
         // The launcher has set this limit only for the JVM.
         if (Boolean.getBoolean("tamada.own_arena_limit")) {
             environment.remove("MALLOC_ARENA_MAX");
@@ -193,7 +193,7 @@ public final class CommandRunner {
     }
 
     /// Terminates a process and its descendants, even if this thread is interrupted again.
-    private static void end(Process process) {
+    private static void terminate(Process process) {
         // List them first: they are reparented when the process exits.
         List<ProcessHandle> descendants = process.descendants().toList();
         process.destroy();

@@ -78,21 +78,21 @@ public final class DataWriters {
         return run(command, false);
     }
 
-    private CommandResult run(Command command, boolean endsWithUs) throws InterruptedException {
+    private CommandResult run(Command command, boolean terminateOnInterrupt) throws InterruptedException {
         List<OsProcess> earlier = alive();
         if (!earlier.isEmpty()) {
             return new CommandResult(
                     CommandResult.NOT_STARTED, "", stillWriting(earlier.getFirst()));
         }
-        ProcessFamily unborn = record(ProcessFamily.create());
+        ProcessFamily notStarted = record(ProcessFamily.create());
 
         CommandResult result =
                 runner.run(
                         CommandRunner.SETSID,
-                        command.with(ProcessFamily.VARIABLE, unborn.token()),
+                        command.with(ProcessFamily.VARIABLE, notStarted.token()),
                         CommandRunner.UNLIMITED,
-                        endsWithUs,
-                        pid -> record(unborn.ledBy(pid)));
+                        terminateOnInterrupt,
+                        pid -> record(notStarted.ledBy(pid)));
         if (!result.succeeded()) {
             boolean _ = kill();
             return result;

@@ -32,8 +32,8 @@ public final class DetachedLauncher {
                 new ProcessBuilder("/bin/sh", "-c", SCRIPT, "sh", output.toString());
         builder.command().addAll(argv);
         builder.directory(directory.toFile());
-        CommandRunner.filter(builder.environment());
-        builder.environment().keySet().removeIf(DetachedLauncher::withholds);
+        CommandRunner.removeAgentVariables(builder.environment());
+        builder.environment().keySet().removeIf(DetachedLauncher::isHiddenFromServer);
         builder.environment().putAll(environment);
         Process shell = builder.start();
         shell.getOutputStream().close();
@@ -52,7 +52,7 @@ public final class DetachedLauncher {
 
     /// Whether a variable is removed from the server's environment, although the agent's other
     /// programs get it.
-    public static boolean withholds(String variable) {
+    public static boolean isHiddenFromServer(String variable) {
         return variable.startsWith("KUBERNETES_");
     }
 }

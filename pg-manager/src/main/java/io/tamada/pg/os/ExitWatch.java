@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// available, and otherwise polls ten times per second.
 public final class ExitWatch implements AutoCloseable {
 
-    private static final Duration ROUND = Duration.ofSeconds(30);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final OsProcess process;
@@ -39,7 +39,7 @@ public final class ExitWatch implements AutoCloseable {
             // Open first, then verify: from here on the descriptor cannot refer to another process.
             while (process.isAlive() && !closed.get()) {
                 if (calls != null && pidfd >= 0) {
-                    if (calls.awaitExit(pidfd, ROUND)) {
+                    if (calls.awaitExit(pidfd, WAIT_TIMEOUT)) {
                         break;
                     }
                 } else if (process.awaitExit(POLL)) {

@@ -21,7 +21,7 @@ public final class FileTrees {
     private FileTrees() {}
 
     /// Visits the entries of a directory, if it exists, without holding them in memory.
-    public static void each(Path directory, Visitor visitor) throws IOException {
+    public static void forEachEntry(Path directory, Visitor visitor) throws IOException {
         if (Files.notExists(directory)) {
             return;
         }
@@ -40,7 +40,7 @@ public final class FileTrees {
     /// there.
     public static long size(Path directory) throws IOException {
         AtomicLong sum = new AtomicLong();
-        each(directory, entry -> sum.addAndGet(sizeOfEntry(entry)));
+        forEachEntry(directory, entry -> sum.addAndGet(sizeOfEntry(entry)));
         return sum.get();
     }
 
@@ -57,7 +57,7 @@ public final class FileTrees {
     }
 
     public static void deleteContent(Path directory) throws IOException {
-        each(directory, FileTrees::delete);
+        forEachEntry(directory, FileTrees::delete);
     }
 
     /// Does not follow symbolic links.

@@ -23,7 +23,7 @@ public final class Job {
 
     /// The alarm expires this long after the last failure, because a job that is not started again
     /// is no longer needed.
-    private static final Duration ALARM_LASTS = Duration.ofMinutes(2);
+    private static final Duration ALARM_LIFETIME = Duration.ofMinutes(2);
 
     /// Work that runs once.
     public interface Work {
@@ -41,7 +41,7 @@ public final class Job {
         @Nullable Duration run() throws InterruptedException;
     }
 
-    private record Failure(String text, int count, Deadline forgotten) {
+    private record Failure(String text, int count, Deadline expiry) {
         Duration backoff() {
             Duration doubled = BACKOFF_FIRST.multipliedBy(1L << Math.min(count - 1, 8));
             return doubled.compareTo(BACKOFF_MAX) < 0 ? doubled : BACKOFF_MAX;
@@ -188,7 +188,7 @@ public final class Job {
                 new Failure(
                         text,
                         before == null ? 1 : before.count() + 1,
-                        Deadline.after(time, ALARM_LASTS));
+                        Deadline.after(time, ALARM_LIFETIME));
         failure = now;
         if (!isClosed() && (before == null || !before.text().equals(text))) {
             boolean expected = e instanceof IOException || e instanceof SQLException;
@@ -207,7 +207,7 @@ public final class Job {
     synchronized Optional<Finding> failure() {
         return Optional.ofNullable(failure)
                 .filter(known ->
-                        known.count() >= FAILURES_BEFORE_ALARM && !known.forgotten().hasPassed())
+                        known.count() >= FAILURES_BEFORE_ALARM && !known.expiry().hasPassed())
                 .map(known ->
                         Background.CHECK_FAILED.finding(
                                 known.text(),

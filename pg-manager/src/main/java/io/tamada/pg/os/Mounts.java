@@ -106,7 +106,7 @@ public final class Mounts {
 
     /// Returns by how many bytes the given size exceeds the free space of a directory. Returns 0 if
     /// the file system may compress data.
-    public static long shortage(Path directory, long bytes) throws IOException {
+    public static long missingBytes(Path directory, long bytes) throws IOException {
         FileStore volume = Files.getFileStore(directory);
         return volume.type().matches("ext[234]|xfs|tmpfs")
                 ? Math.max(0, bytes - volume.getUsableSpace())

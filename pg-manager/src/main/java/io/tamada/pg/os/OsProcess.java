@@ -111,7 +111,7 @@ public record OsProcess(long pid, long startTicks) {
 
     /// Returns a path through which the agent reaches the file that this process sees at an
     /// absolute path.
-    Path asSeen(Path absolute) {
+    Path resolveInRoot(Path absolute) {
         return entry("root" + absolute);
     }
 
@@ -233,7 +233,7 @@ public record OsProcess(long pid, long startTicks) {
     }
 
     /// Whether a visible process has this file open for writing; false without `/proc`.
-    public static boolean anyWrites(Path file) {
+    public static boolean isOpenForWriting(Path file) {
         try {
             Path real = file.toRealPath();
             return HAS_PROC && allPids().stream().anyMatch(pid -> writes(pid, real));

@@ -49,15 +49,15 @@ public record ServerIdentity(OsProcess postmaster, FileId directory, long create
     /// Searches the process table for a postmaster that was started on this path, although the path
     /// no longer leads to its directory. A server in a container may use the same path for other
     /// data, so the path is followed as that server sees it.
-    public static @Nullable ServerIdentity displacedFrom(Path path, List<OsProcess> candidates) {
+    public static @Nullable ServerIdentity findDetached(Path path, List<OsProcess> candidates) {
         FileId root = FileId.of(Path.of("/"));
         for (OsProcess process : candidates) {
             if (wasStartedOn(process, path) && isPostmaster(process)) {
                 ServerIdentity found = of(process, process.directory());
                 if (found != null
                         && root != null
-                        && root.equals(FileId.of(process.asSeen(Path.of("/"))))
-                        && !found.directory.equals(FileId.of(process.asSeen(path)))) {
+                        && root.equals(FileId.of(process.resolveInRoot(Path.of("/"))))
+                        && !found.directory.equals(FileId.of(process.resolveInRoot(path)))) {
                     return found;
                 }
             }
@@ -125,7 +125,7 @@ public record ServerIdentity(OsProcess postmaster, FileId directory, long create
             all.addAll(postmaster.children());
         }
         for (OsProcess process : OsProcess.named(programs)) {
-            if (!all.contains(process) && isOrphan(process, programs) && mayWorkHere(process)) {
+            if (!all.contains(process) && isOrphan(process, programs) && mayBelongToServer(process)) {
                 all.add(process);
             }
         }
@@ -134,7 +134,7 @@ public record ServerIdentity(OsProcess postmaster, FileId directory, long create
 
     /// Whether an orphan may belong to this server. On a failed file system its directory cannot be
     /// identified, and it is then included: killing the orphan of another server does no harm.
-    private boolean mayWorkHere(OsProcess orphan) {
+    private boolean mayBelongToServer(OsProcess orphan) {
         FileId own = FileId.of(orphan.directory());
         return own != null
                 ? own.equals(directory)

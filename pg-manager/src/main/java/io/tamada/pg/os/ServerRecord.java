@@ -22,20 +22,20 @@ public record ServerRecord(ServerIdentity server, boolean detached) {
 
     /// Returns the record that an earlier agent has left. If that is lost, searches the process
     /// table for a running server whose data directory is no longer at this path.
-    public static @Nullable ServerRecord recall(Path dataDirectory, Collection<String> programs) {
+    public static @Nullable ServerRecord readOrSearch(Path dataDirectory, Collection<String> programs) {
         ServerRecord stored = read(RuntimeFiles.server(dataDirectory));
         if (stored != null && stored.server.postmaster().isAlive()) {
             return stored;
         }
         ServerIdentity displaced =
-                ServerIdentity.displacedFrom(dataDirectory, OsProcess.named(programs));
+                ServerIdentity.findDetached(dataDirectory, OsProcess.named(programs));
         return displaced != null ? new ServerRecord(displaced, true) : stored;
     }
 
     /// Whether a server that an earlier agent managed on this path is still running. If the record
     /// is lost, this is assumed of a server of this user whose directory has become unusable.
     public static boolean isRunning(Path dataDirectory) {
-        ServerRecord record = recall(dataDirectory, ServerIdentity.PROGRAMS);
+        ServerRecord record = readOrSearch(dataDirectory, ServerIdentity.PROGRAMS);
         return (record != null && !record.server.processes(ServerIdentity.PROGRAMS).isEmpty())
                 || (!Files.isWritable(dataDirectory)
                         && !OsProcess.workingIn(dataDirectory, ServerIdentity.PROGRAMS).isEmpty());

@@ -28,10 +28,10 @@ public enum CommitRelease {
 
     /// The state of the server.
     ///
-    /// @param named whether `synchronous_standby_names` is not empty
+    /// @param hasStandbyNames whether `synchronous_standby_names` is not empty
     /// @param checkpointerHasRead whether the checkpointer is known to have loaded that value
     public record Facts(
-            boolean primary, boolean named, boolean checkpointerHasRead, boolean commitsWait) {}
+            boolean primary, boolean hasStandbyNames, boolean checkpointerHasRead, boolean commitsWait) {}
 
     /// Returns the next step.
     ///
@@ -40,7 +40,7 @@ public enum CommitRelease {
         if (!facts.primary()) {
             return DONE;
         }
-        if (facts.named()) {
+        if (facts.hasStandbyNames()) {
             return facts.commitsWait() && writes < WRITES_MAX ? WRITE_WAL : DONE;
         }
         return facts.checkpointerHasRead() ? DONE : CANCEL_WAITS;

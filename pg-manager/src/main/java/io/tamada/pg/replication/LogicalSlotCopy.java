@@ -17,7 +17,7 @@ import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Wait;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -53,7 +53,7 @@ final class LogicalSlotCopy {
 
     private final PgInstance instance;
 
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final Logins logins;
     private final Actions actions;
 
@@ -62,7 +62,7 @@ final class LogicalSlotCopy {
     /// The slots that can be copied, and the WAL that they need.
     private record Fetched(Map<String, Slot> slots, SlotWal wal) {}
 
-    LogicalSlotCopy(PgInstance instance, KeptSession sql, Logins logins, Actions actions) {
+    LogicalSlotCopy(PgInstance instance, PersistentSession sql, Logins logins, Actions actions) {
         this.instance = instance;
 
         this.sql = sql;
@@ -123,10 +123,10 @@ final class LogicalSlotCopy {
         }
         try (RemoteSession connection = logins.open(logins.asRewind(address))) {
             Map<String, Slot> slots = read(connection, names);
-            checkRoom(slots.keySet());
+            checkFreeSlots(slots.keySet());
             Lsn oldest =
                     slots.values().stream()
-                            .map(slot -> slot.state().restart())
+                            .map(slot -> slot.state().restartLsn())
                             .min(Comparator.naturalOrder())
                             .orElseThrow();
             return new Fetched(
@@ -142,7 +142,7 @@ final class LogicalSlotCopy {
     private Map<String, Slot> read(RemoteSession connection, Set<String> names)
             throws IOException, SQLException {
         boolean synchronizes = instance.data().version().atLeast(170_000);
-        boolean carried = synchronizes && "on".equals(sql.one("SHOW sync_replication_slots"));
+        boolean syncedByPostgres = synchronizes && "on".equals(sql.one("SHOW sync_replication_slots"));
         String query =
                 """
                 SELECT slot_name, pg_read_binary_file('pg_replslot/' || slot_name || '/state'), plugin, %s, database
@@ -162,7 +162,7 @@ final class LogicalSlotCopy {
                 why = "the leader's slot has another database or plugin than its definition";
                 continue;
             }
-            if (carried && row.text(3).equals("t")) {
+            if (syncedByPostgres && row.text(3).equals("t")) {
                 why =
                         "sync_replication_slots leaves it to PostgreSQL, which has not synchronized it; see the PostgreSQL log";
                 continue;
@@ -184,7 +184,7 @@ final class LogicalSlotCopy {
     }
 
     /// Checks `max_replication_slots`. With more slots than that, the server would not start again.
-    private void checkRoom(Set<String> names) throws IOException, SQLException {
+    private void checkFreeSlots(Set<String> names) throws IOException, SQLException {
         String room =
                 "SELECT current_setting('max_replication_slots')::int - count(*) >= %s FROM pg_replication_slots WHERE slot_name NOT IN (%s)"
                         .formatted(names.size(), literals(names));

@@ -26,7 +26,7 @@ import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.SqlProbe;
 import java.util.List;
 import java.util.Map;
@@ -57,11 +57,11 @@ public final class Replication {
     private final IdleSlots idle = new IdleSlots();
     private final ReplicationSlots slots;
     private final LogicalSlotCopy copies;
-    private final CopyCheck check;
+    private final SlotCopyCheck check;
     private final ReplicationSource source;
     private final WaitingCommits commits;
     private final SynchronousNames names;
-    private final ConsumerWatch consumers;
+    private final LogicalConsumerWatch consumers;
 
     /// Why the last copy of logical slots from the leader failed; null if it did not.
     private volatile @Nullable String copyFailure;
@@ -70,7 +70,7 @@ public final class Replication {
             Background background,
             PgInstance instance,
             Logins logins,
-            KeptSession sql,
+            PersistentSession sql,
             Checkpointer checkpointer,
             ClosedStandby closed,
             OrderedSettings ordered,
@@ -84,12 +84,12 @@ public final class Replication {
         record = new SlotRecordFile(instance.data());
         slots = new ReplicationSlots(background, sql, logins, actions);
         copies = new LogicalSlotCopy(instance, sql, logins, actions);
-        check = new CopyCheck(background, instance, sql, logins, actions);
+        check = new SlotCopyCheck(background, instance, sql, logins, actions);
         source = new ReplicationSource(instance, role, configuration, callbacks);
         commits = new WaitingCommits(background, sql, checkpointer, actions, CommitRelease::pause);
         consumers =
-                new ConsumerWatch(
-                        background, sql, new AutoConf(instance.data()), configuration::passOver);
+                new LogicalConsumerWatch(
+                        background, sql, new AutoConf(instance.data()), configuration::excludeLaggingSlots);
         names =
                 new SynchronousNames(
                         instance,
@@ -116,10 +116,10 @@ public final class Replication {
     }
 
     /// Records the result of a successful SQL probe.
-    public void answered(SqlProbe.Facts facts) {
-        configuration.answered(facts);
-        consumers.answered(facts, instance.clusterSettings());
-        check.answered(facts, SlotNames.logical(instance.clusterSettings()));
+    public void recordProbe(SqlProbe.Facts facts) {
+        configuration.onProbe(facts);
+        consumers.recordProbe(facts, instance.clusterSettings());
+        check.recordProbe(facts, SlotNames.logical(instance.clusterSettings()));
     }
 
     /// See [io.tamada.ha.port.PostgresFacts#outdatedSlots].
@@ -155,9 +155,9 @@ public final class Replication {
     }
 
     /// Returns a standby's slots with the unverified copies marked.
-    public Map<String, SlotFacts> marked(
+    public Map<String, SlotFacts> markUnverified(
             Map<String, SlotFacts> found, @Nullable Timeline timeline) {
-        return check.marked(found, instance.clusterSettings().permanentSlots().keySet(), timeline);
+        return check.markUnverified(found, instance.clusterSettings().permanentSlots().keySet(), timeline);
     }
 
     public SlotRecord slotRecord() {
@@ -196,7 +196,7 @@ public final class Replication {
         boolean logical =
                 plan.wanted().values().stream()
                         .anyMatch(slot -> slot.definition() instanceof SlotDefinition.Logical);
-        configuration.needFeedback(logical && instance.data().hasStandbySignal());
+        configuration.setFeedbackNeeded(logical && instance.data().hasStandbySignal());
         record.planned(plan);
         String failure = copyFailure;
         OrderResult result = slots.sync(plan, record.probed(), failure, by);
@@ -208,8 +208,8 @@ public final class Replication {
 
     /// Verifies the copies of logical slots with the leader.
     public OrderResult proveSlots(PostgresOrder.ProveSlots order) throws InterruptedException {
-        configuration.needFeedback(true);
-        return check.prove(order);
+        configuration.setFeedbackNeeded(true);
+        return check.verify(order);
     }
 
     /// Checks whether [#copySlots] could succeed, and changes nothing.

@@ -11,8 +11,8 @@ import io.tamada.pg.action.Effects;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Wait;
-import io.tamada.pg.sql.KeptSession;
-import io.tamada.pg.sql.OldNames;
+import io.tamada.pg.sql.PersistentSession;
+import io.tamada.pg.sql.XlogNames;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
 import java.sql.Connection;
@@ -43,16 +43,16 @@ final class ReplicationSlots {
 
     private static final Duration SENDER_EXIT = Duration.ofMillis(500);
 
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final Logins logins;
     private final Actions actions;
-    private final CopyAdvancer advancer;
+    private final SlotCopyAdvancer advancer;
 
-    ReplicationSlots(Background background, KeptSession sql, Logins logins, Actions actions) {
+    ReplicationSlots(Background background, PersistentSession sql, Logins logins, Actions actions) {
         this.sql = sql;
         this.logins = logins;
         this.actions = actions;
-        advancer = new CopyAdvancer(background, logins, actions);
+        advancer = new SlotCopyAdvancer(background, logins, actions);
     }
 
     /// @param by the deadline; remaining work is left to a later call
@@ -66,7 +66,7 @@ final class ReplicationSlots {
             return new OrderResult.Failed(
                     "could not read the replication slots: " + Sql.problem(e));
         }
-        Pass pass = new Pass(facts.version(), plan.failoverOption(), by);
+        SyncPass pass = new SyncPass(facts.version(), plan.failoverOption(), by);
         for (SlotStep step : SlotChanges.of(facts, plan)) {
             pass.take(step);
         }
@@ -84,7 +84,7 @@ final class ReplicationSlots {
         Map<String, SlotFacts> slots = new HashMap<>();
         try (Statement statement = session.createStatement();
                 ResultSet rows =
-                        statement.executeQuery(OldNames.in(version, SqlProbe.slots(version)))) {
+                        statement.executeQuery(XlogNames.translate(version, SqlProbe.slots(version)))) {
             SqlProbe.readSlots(rows, slots);
         }
         int free = Integer.parseInt(String.valueOf(Sql.one(session, FREE)));
@@ -110,7 +110,7 @@ final class ReplicationSlots {
                 .isEmpty();
     }
 
-    private final class Pass {
+    private final class SyncPass {
         private final int version;
         private final boolean failoverOption;
         private final Deadline by;
@@ -118,7 +118,7 @@ final class ReplicationSlots {
         private final List<SlotStep.AdvanceCopy> copies = new ArrayList<>();
         private final Set<String> notDropped = new HashSet<>();
 
-        Pass(int version, boolean failoverOption, Deadline by) {
+        SyncPass(int version, boolean failoverOption, Deadline by) {
             this.version = version;
             this.failoverOption = failoverOption;
             this.by = by;
@@ -209,17 +209,17 @@ final class ReplicationSlots {
             if (by.hasPassed()) {
                 throw new SQLTimeoutException("skipped because the timeout expired");
             }
-            try (Connection there = Sql.open(logins.local().into(wanted.database()))) {
+            try (Connection connection = Sql.open(logins.local().withDatabase(wanted.database()))) {
                 boolean failover =
                         version >= 170_000
                                 && (failoverOption
                                         || "on"
                                                 .equals(
                                                         Sql.one(
-                                                                there,
+                                                                connection,
                                                                 "SHOW sync_replication_slots")));
                 Sql.execute(
-                        there,
+                        connection,
                         "SELECT pg_create_logical_replication_slot(%s, %s%s)"
                                 .formatted(
                                         literal,

@@ -58,7 +58,7 @@ final class ReplicationSource {
             }
             edit.follow(source, recovery);
             serverRole.follows(source);
-            if (edit.isUnread() || !runs) {
+            if (edit.needsReload() || !runs) {
                 edit.reload(by);
                 if (!source.upstream().isNone()) {
                     callbacks.reloaded(role);

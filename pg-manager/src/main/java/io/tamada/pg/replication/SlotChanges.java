@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// should exist, and these pure functions compute the steps that get a server there.
 public final class SlotChanges {
 
-    private static final int CAN_ADVANCE = 110_000;
+    private static final int FIRST_VERSION_WITH_ADVANCE = 110_000;
     private static final String UNDEFINED_FILE = "58P01";
 
     /// The state of the server.
@@ -94,7 +94,7 @@ public final class SlotChanges {
 
     private void dropIfWrong(String name, SlotFacts slot) {
         SlotPlan.Wanted wanted = plan.wanted().get(name);
-        Reason reason = whyWrong(name, wanted, slot);
+        Reason reason = reasonToDrop(name, wanted, slot);
         if (reason == null) {
             if (wanted != null && !isOfKind(wanted, slot) && !isIgnored(name, slot)) {
                 steps.add(
@@ -117,7 +117,7 @@ public final class SlotChanges {
         }
     }
 
-    private @Nullable Reason whyWrong(
+    private @Nullable Reason reasonToDrop(
             String name, SlotPlan.@Nullable Wanted wanted, SlotFacts slot) {
         if (wanted == null && plan.absent().contains(name)) {
             return plan.keepUnknown() ? null : Reason.FILLS_DISK;
@@ -127,7 +127,7 @@ public final class SlotChanges {
         }
         if (slot.failover()) {
             // A declared slot that the leader lacks may be the only copy.
-            boolean onlyCopy = wanted != null && !canAppear(wanted);
+            boolean onlyCopy = wanted != null && !canCreateOrCopy(wanted);
             return plan.cleanXmin() && slot.isLeftover(facts.standby()) && !onlyCopy
                     ? Reason.LEFT_BY_PRIMARY
                     : null;
@@ -153,7 +153,7 @@ public final class SlotChanges {
         if (plan.cleanXmin() && slot.xmin()) {
             return Reason.HOLDS_BACK_VACUUM;
         }
-        return facts.version() >= CAN_ADVANCE && slot.position() == null
+        return facts.version() >= FIRST_VERSION_WITH_ADVANCE && slot.position() == null
                 ? Reason.RESERVES_NO_WAL
                 : null;
     }
@@ -191,7 +191,7 @@ public final class SlotChanges {
     private List<String> missing(Predicate<String> chosen) {
         return plan.wanted().entrySet().stream()
                 .filter(e -> chosen.test(e.getKey()) && !remaining.containsKey(e.getKey()))
-                .filter(e -> canAppear(e.getValue()))
+                .filter(e -> canCreateOrCopy(e.getValue()))
                 .sorted(
                         Comparator.comparing((Map.Entry<String, SlotPlan.Wanted> e) ->
                                         e.getValue().definition() instanceof SlotDefinition.Logical)
@@ -203,7 +203,7 @@ public final class SlotChanges {
 
     /// Whether this server can create or copy the slot. A primary creates a logical slot only if it
     /// has never had a position, and a standby copies one only if it has a position.
-    private boolean canAppear(SlotPlan.Wanted wanted) {
+    private boolean canCreateOrCopy(SlotPlan.Wanted wanted) {
         Lsn position = wanted.position();
         return wanted.definition() instanceof SlotDefinition.Physical
                 || (facts.standby() ? position != null && !position.isZero() : position == null);
@@ -234,7 +234,7 @@ public final class SlotChanges {
     private void advance(String name, SlotFacts slot) {
         SlotPlan.Wanted wanted = plan.wanted().get(name);
         if (wanted == null
-                || facts.version() < CAN_ADVANCE
+                || facts.version() < FIRST_VERSION_WITH_ADVANCE
                 || slot.active()
                 || !isOfKind(wanted, slot)) {
             return;

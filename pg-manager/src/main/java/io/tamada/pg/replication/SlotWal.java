@@ -9,7 +9,7 @@ import io.tamada.pg.internal.SideFile;
 import io.tamada.pg.login.Logins;
 import io.tamada.pg.settings.Binaries;
 import io.tamada.pg.source.RemoteWal;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
@@ -54,7 +54,7 @@ final class SlotWal implements AutoCloseable {
     }
 
     /// Whether this standby has the WAL up to a position.
-    static boolean hasReceived(KeptSession sql, Lsn position) throws SQLException {
+    static boolean hasReceived(PersistentSession sql, Lsn position) throws SQLException {
         return "t"
                 .equals(
                         sql.one(
@@ -67,7 +67,7 @@ final class SlotWal implements AutoCloseable {
     void download() throws IOException, SQLException, InterruptedException {
         try (RemoteSession connection =
                 logins.open(logins.asRewind(source).withTimeout(READ_TIMEOUT))) {
-            for (Map.Entry<String, WalSegment> file : fitting(missing(connection)).entrySet()) {
+            for (Map.Entry<String, WalSegment> file : requireSpaceFor(missing(connection)).entrySet()) {
                 RemoteWal.download(
                         connection,
                         file.getKey(),
@@ -81,11 +81,11 @@ final class SlotWal implements AutoCloseable {
     /// Fails if the missing segments would not fit.
     void checkSpace() throws IOException, SQLException, InterruptedException {
         try (RemoteSession connection = logins.open(logins.asRewind(source))) {
-            var _ = fitting(missing(connection));
+            var _ = requireSpaceFor(missing(connection));
         }
     }
 
-    private Map<String, WalSegment> fitting(Map<String, WalSegment> missing) throws IOException {
+    private Map<String, WalSegment> requireSpaceFor(Map<String, WalSegment> missing) throws IOException {
         long bytes = missing.values().stream().mapToLong(WalSegment::size).sum();
         if (bytes > directory.toFile().getUsableSpace() / 2) {
             throw new IOException(
@@ -99,7 +99,7 @@ final class SlotWal implements AutoCloseable {
     /// restartpoint on.
     private Map<String, WalSegment> missing(RemoteSession connection)
             throws IOException, SQLException, InterruptedException {
-        ControlFile.Read control = controlFile.readAll(Binaries.QUICK);
+        ControlFile.ControlFileContent control = controlFile.readAll(Binaries.SHORT_TIMEOUT);
         if (control == null) {
             throw new IOException("could not read the control file");
         }

@@ -12,7 +12,7 @@ import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.OrderedSettings;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.settings.Parameters;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -22,13 +22,13 @@ import java.time.Duration;
 final class SynchronousNames {
 
     private static final Duration POLL = Duration.ofMillis(5);
-    private static final Duration UNSEEN_RELOAD = Duration.ofMillis(200);
+    private static final Duration RELOAD_DELAY = Duration.ofMillis(200);
     private static final OrderResult AFTER_CHECKPOINT =
             new OrderResult.Failed(
                     "synchronous_standby_names takes effect after the current checkpoint");
 
     private final PgInstance instance;
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final Checkpointer checkpointer;
     private final ClosedStandby closed;
     private final OrderedSettings orders;
@@ -38,7 +38,7 @@ final class SynchronousNames {
 
     SynchronousNames(
             PgInstance instance,
-            KeptSession sql,
+            PersistentSession sql,
             Checkpointer checkpointer,
             ClosedStandby closed,
             OrderedSettings orders,
@@ -64,7 +64,7 @@ final class SynchronousNames {
 
     private OrderResult set(ConfigEdit edit, String ordered, Deadline by)
             throws InterruptedException {
-        String before = orders.now().synchronousNames();
+        String before = orders.current().synchronousNames();
         try {
             boolean usersOwn =
                     orders.cluster().replication() instanceof ReplicationMode.Asynchronous;
@@ -74,11 +74,11 @@ final class SynchronousNames {
             if (!configuration.isReady()) {
                 return closed.examine(instance.time().nanos()) == null
                         ? OrderResult.DONE
-                        : putInForceUnseen(edit, by);
+                        : applyNamesWithoutSession(edit, by);
             }
             return unchanged && ordered.equals(synchronousNames())
                     ? OrderResult.DONE
-                    : putInForce(edit, ordered, by);
+                    : applyNames(edit, ordered, by);
         } catch (IOException e) {
             orders.useSynchronousNames(before);
             return new OrderResult.Failed("could not write the configuration: " + e);
@@ -88,7 +88,7 @@ final class SynchronousNames {
         }
     }
 
-    private OrderResult putInForce(ConfigEdit edit, String ordered, Deadline by)
+    private OrderResult applyNames(ConfigEdit edit, String ordered, Deadline by)
             throws IOException, SQLException, InterruptedException {
         boolean standby = instance.data().hasRecoverySignal();
         ConfigEdit.Written written = edit.rewrite();
@@ -126,12 +126,12 @@ final class SynchronousNames {
 
     /// Applies the value to a standby that refuses connections and is about to be promoted. There
     /// is no way to see when it has reloaded the files, so this waits for a fixed time.
-    private OrderResult putInForceUnseen(ConfigEdit edit, Deadline by)
+    private OrderResult applyNamesWithoutSession(ConfigEdit edit, Deadline by)
             throws IOException, SQLException, InterruptedException {
         ConfigEdit.Written written = edit.rewrite();
-        if (edit.isUnread()) {
+        if (edit.needsReload()) {
             edit.signalReload();
-            Wait.pause(UNSEEN_RELOAD);
+            Wait.pause(RELOAD_DELAY);
         }
         String names =
                 written.parameters()
@@ -144,7 +144,7 @@ final class SynchronousNames {
 
     private String synchronousNames() throws SQLException {
         String names = configuration.synchronousNames();
-        checkpointer.sessionHas(names);
+        checkpointer.recordSessionNames(names);
         return names;
     }
 

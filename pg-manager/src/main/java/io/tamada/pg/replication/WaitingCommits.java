@@ -7,7 +7,7 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
 import io.tamada.pg.server.Checkpointer;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -25,18 +25,18 @@ final class WaitingCommits {
     private static final int FAILURES_MAX = 10;
 
     private static final String WRITE_WAL = "SELECT pg_logical_emit_message(false, 'tamada', '')";
-    private static final String LOOK =
+    private static final String STATE_QUERY =
             "SELECT concat(NOT pg_is_in_recovery(), current_setting('synchronous_standby_names') <> '',"
                     + " EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'))";
 
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final Checkpointer checkpointer;
     private final Actions actions;
     private final BiFunction<CommitRelease, Integer, Duration> pauses;
     private final Job job;
 
     /// Whether the last probe found a primary without synchronous standbys.
-    private volatile boolean hadNone;
+    private volatile boolean hadNoStandbyNames;
 
     /// Ends the release in progress, even during a pause, so that a later one does not wait for it.
     private CountDownLatch replaced = new CountDownLatch(1);
@@ -44,7 +44,7 @@ final class WaitingCommits {
     /// @param pauses see [CommitRelease#pause]
     WaitingCommits(
             Background background,
-            KeptSession sql,
+            PersistentSession sql,
             Checkpointer checkpointer,
             Actions actions,
             BiFunction<CommitRelease, Integer, Duration> pauses) {
@@ -62,12 +62,12 @@ final class WaitingCommits {
         if (server == null) {
             return;
         }
-        boolean none = seen instanceof LocalPostgres.Primary && checkpointer.sessionHasNone();
+        boolean none = seen instanceof LocalPostgres.Primary && checkpointer.areSessionNamesEmpty();
         // Before PostgreSQL 10 nothing shows which sessions wait.
-        if (none && !hadNone && server.version() >= 100_000) {
+        if (none && !hadNoStandbyNames && server.version() >= 100_000) {
             start();
         }
-        hadNone = none;
+        hadNoStandbyNames = none;
     }
 
     /// Called when the primary's synchronous standbys have changed. The first WAL record is written
@@ -98,7 +98,7 @@ final class WaitingCommits {
 
         void run() {
             Duration pause = CommitRelease.FIRST_PAUSE;
-            while (goesOnAfter(pause)) {
+            while (continuesAfter(pause)) {
                 try {
                     CommitRelease step = next();
                     switch (step) {
@@ -119,7 +119,7 @@ final class WaitingCommits {
                 } catch (SQLException _) {
                     if (++failures == FAILURES_MAX) {
                         // The next probe that finds the parameter empty starts a new release.
-                        hadNone = false;
+                        hadNoStandbyNames = false;
                         return;
                     }
                     pause = RETRY;
@@ -128,13 +128,13 @@ final class WaitingCommits {
         }
 
         private CommitRelease next() throws SQLException {
-            String seen = String.valueOf(sql.one(LOOK));
+            String seen = String.valueOf(sql.one(STATE_QUERY));
             boolean named = seen.charAt(1) == 't';
             return CommitRelease.next(
                     new CommitRelease.Facts(
                             seen.charAt(0) == 't',
                             named,
-                            !named && checkpointer.hasRead(),
+                            !named && checkpointer.hasLoadedConfiguration(),
                             seen.charAt(2) == 't'),
                     writes);
         }
@@ -146,12 +146,12 @@ final class WaitingCommits {
             Set<String> sessions = new LinkedHashSet<>();
             do {
                 sessions.addAll(waits.cancelNew());
-            } while (goesOnAfter(pauses.apply(CommitRelease.CANCEL_WAITS, writes))
+            } while (continuesAfter(pauses.apply(CommitRelease.CANCEL_WAITS, writes))
                     && next() == CommitRelease.CANCEL_WAITS);
             return List.copyOf(sessions);
         }
 
-        private boolean goesOnAfter(Duration pause) {
+        private boolean continuesAfter(Duration pause) {
             try {
                 return !ended.await(pause.toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException _) {

@@ -42,16 +42,16 @@ final class CommitList implements AutoCloseable {
     /// @param gap why some WAL could not be read; null if all was
     synchronized void copyTo(Path file, @Nullable String gap) throws IOException {
         end();
-        String lack = failure != null ? Errors.text(failure) : gap;
+        String whyIncomplete = failure != null ? Errors.text(failure) : gap;
         try (OutputStream out = Files.newOutputStream(file)) {
             out.write(HEADING.getBytes(StandardCharsets.UTF_8));
             if (lines != null && scratch != null) {
                 Files.copy(scratch.path().resolve(NAME), out);
             }
-            if (lack != null) {
+            if (whyIncomplete != null) {
                 out.write(
                         "\nThis list is incomplete (%s). pg_waldump --rmgr=Transaction shows all commits in these segments.\n"
-                                .formatted(lack)
+                                .formatted(whyIncomplete)
                                 .getBytes(StandardCharsets.UTF_8));
             }
         }

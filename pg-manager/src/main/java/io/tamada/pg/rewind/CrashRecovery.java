@@ -16,7 +16,7 @@ import io.tamada.pg.os.HostException;
 import io.tamada.pg.server.LockFiles;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
-import io.tamada.pg.server.ServerRun;
+import io.tamada.pg.server.ServerLifecycle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,13 +35,13 @@ final class CrashRecovery {
     private final ConfigFileWriter fileWriter;
     private final DataStore store;
     private final DataWriters writers;
-    private final ServerRun run;
+    private final ServerLifecycle run;
     private final DataDirectory data;
     private final Programs programs;
     private final Postmaster postmaster;
     private final ConfigFiles files;
 
-    CrashRecovery(PgInstance instance, DataStore store, DataWriters writers, ServerRun run) {
+    CrashRecovery(PgInstance instance, DataStore store, DataWriters writers, ServerLifecycle run) {
         this.instance = instance;
         fileWriter = new ConfigFileWriter(instance.files());
         this.store = store;
@@ -66,9 +66,9 @@ final class CrashRecovery {
             return new TaskResult.Failed(writer.get().text(), true);
         }
 
-        new LockFiles(data, postmaster).releaseData();
+        new LockFiles(data, postmaster).removeEmptyPidFile();
         try {
-            store.closeToOthers();
+            store.restrictPermissions();
 
             fileWriter.writeRecoveryMarks(null, false, programs.version());
             List<String> argv =
@@ -86,14 +86,14 @@ final class CrashRecovery {
                 argv.addAll(List.of("-c", "recovery_prefetch=off"));
             }
             // Keep the old WAL: a rewind needs it, and unarchived segments are archived later.
-            Archive.retention(programs.version())
+            Archive.keepAllWalSetting(programs.version())
                     .forEach((name, value) -> argv.addAll(List.of("-c", name + "=" + value)));
             argv.addAll(
                     List.of("-c", "archive_mode=on", "-c", "archive_command=false", "template1"));
             CommandResult result =
                     writers.run(
                             Command.of(argv).in(data.root()).with(postmaster.ignoringStalePid()));
-            run.forgetUp();
+            run.forgetProcess();
             return result.succeeded()
                     ? TaskResult.success()
                     : new TaskResult.Failed(

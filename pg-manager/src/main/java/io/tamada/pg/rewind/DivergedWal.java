@@ -20,7 +20,7 @@ import io.tamada.pg.os.JobKind;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.settings.ServerSettings;
-import io.tamada.pg.source.SourceContent;
+import io.tamada.pg.source.SourceDataDirectory;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -45,7 +45,7 @@ final class DivergedWal {
     private static final Duration CONTROL_WAIT = Duration.ofSeconds(10);
 
     /// How often to check while saved WAL exists, so that the alarm clears soon after an operator removes it.
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
     private volatile ClusterStatus cluster = ClusterStatus.UNKNOWN;
     private volatile Lineage lineage = Lineage.UNKNOWN;
@@ -96,7 +96,7 @@ final class DivergedWal {
         }
         lost = found;
         if (!found.isEmpty()) {
-            job.dueWithin(LOOK_EVERY);
+            job.dueWithin(CHECK_INTERVAL);
         }
     }
 
@@ -122,7 +122,7 @@ final class DivergedWal {
     /// @throws IOException if acknowledged commits could be erased; the data must be kept then
     @Nullable String save(ServerAddress address, boolean diverged)
             throws IOException, InterruptedException {
-        ControlFile.Read read = instance.control().readAll(CONTROL_WAIT);
+        ControlFile.ControlFileContent read = instance.control().readAll(CONTROL_WAIT);
         List<LostCommits.Wal> branches = branches(read);
         if (branches.isEmpty()) {
             return null;
@@ -140,7 +140,7 @@ final class DivergedWal {
                         : Lsn.of(Long.MAX_VALUE);
         for (LostCommits.Wal wal : branches) {
             Fork fork = fork(wal.timeline(), end, theirs, diverged);
-            OverwrittenWal.Found found =
+            OverwrittenWal.DetectedFork found =
                     fork == null && read != null && wal.timeline().equals(theirs.timeline())
                             ? overwritten(
                                     new OverwrittenWal(data, source, address, wal), theirs, read)
@@ -150,13 +150,13 @@ final class DivergedWal {
                 try (LostCommits commits =
                         LostCommits.after(fork, data, instance.walRecords(), wal)) {
                     if (found != null && !found.exact()) {
-                        commits.mayIncludeCommon();
+                        commits.noteInexactFork();
                     }
                     boolean acknowledged =
-                            mayBeAcknowledged(wal, fork) || areTooManyToWait(commits, read);
+                            mayBeAcknowledged(wal, fork) || exceedMaxConnections(commits, read);
                     ToLongFunction<RepairSpace> need =
                             diverged ? RepairSpace::expected : RepairSpace::expectedForClone;
-                    return keep(commits, acknowledged, room(address, need));
+                    return keep(commits, acknowledged, spaceNeeded(address, need));
                 }
             }
         }
@@ -165,8 +165,8 @@ final class DivergedWal {
 
     /// Returns null if the comparison fails. Such a failure does not show a divergence, and must not block the repair
     /// of an ordinary standby.
-    private static OverwrittenWal.@Nullable Found overwritten(
-            OverwrittenWal wal, SourceHistory theirs, ControlFile.Read control)
+    private static OverwrittenWal.@Nullable DetectedFork overwritten(
+            OverwrittenWal wal, SourceHistory theirs, ControlFile.ControlFileContent control)
             throws InterruptedException {
         try {
             return wal.fork(theirs.position(), control.pageSize());
@@ -197,11 +197,11 @@ final class DivergedWal {
 
     /// Returns the timelines on which the local WAL may end, the latest first. A standby's control
     /// file lags behind its WAL, and a damaged one shows nothing.
-    private List<LostCommits.Wal> branches(ControlFile.@Nullable Read read) throws IOException {
+    private List<LostCommits.Wal> branches(ControlFile.@Nullable ControlFileContent read) throws IOException {
         long size = read != null ? read.segmentSize() : data.segmentSize();
         List<LostCommits.Wal> branches = new ArrayList<>();
         List<WalSegment> files = Long.bitCount(size) == 1 ? data.segments(size) : List.of();
-        WalSegment last = lastBegun(files);
+        WalSegment last = lastUsedSegment(files);
         if (read == null) {
             return last == null
                     ? List.of()
@@ -218,9 +218,9 @@ final class DivergedWal {
         return branches;
     }
 
-    private @Nullable WalSegment lastBegun(List<WalSegment> files) throws IOException {
+    private @Nullable WalSegment lastUsedSegment(List<WalSegment> files) throws IOException {
         for (WalSegment segment : files.reversed()) {
-            if (segment.isBegunIn(data.walDirectory())
+            if (segment.hasWalIn(data.walDirectory())
                     && data.history(segment.timeline()) != null) {
                 return segment;
             }
@@ -265,22 +265,22 @@ final class DivergedWal {
 
     /// A session has at most one commit that waits for a synchronous standby. If there are more commits than
     /// `max_connections`, some were therefore acknowledged, as with `synchronous_commit = off`.
-    private static boolean areTooManyToWait(
-            LostCommits commits, ControlFile.@Nullable Read control) {
+    private static boolean exceedMaxConnections(
+            LostCommits commits, ControlFile.@Nullable ControlFileContent control) {
         return control == null || commits.count() > control.maxConnections();
     }
 
     /// Deletes the saved WAL of unacknowledged commits if the rewind needs the space.
     void makeRoomForRewind(ServerAddress address) {
-        makeRoomFor(room(address, RepairSpace::expected));
+        makeRoomFor(spaceNeeded(address, RepairSpace::expected));
     }
 
     /// Deletes the saved WAL of unacknowledged commits if the clone needs the space.
     void makeRoomForClone(ServerAddress address) {
-        makeRoomFor(room(address, RepairSpace::expectedForClone));
+        makeRoomFor(spaceNeeded(address, RepairSpace::expectedForClone));
     }
 
-    private void makeRoomFor(SavedWal.Room repair) {
+    private void makeRoomFor(SavedWal.SpaceNeeded repair) {
         try {
             new SavedWal(instance.settings(), store).makeRoomFor(repair);
         } catch (IOException e) {
@@ -291,10 +291,10 @@ final class DivergedWal {
         }
     }
 
-    private SavedWal.Room room(ServerAddress address, ToLongFunction<RepairSpace> need) {
+    private SavedWal.SpaceNeeded spaceNeeded(ServerAddress address, ToLongFunction<RepairSpace> need) {
         return path -> {
-            try (RemoteSession session = source.asRewind(address, SourceContent.TIMEOUT)) {
-                return need.applyAsLong(RepairSpace.on(path, data, new SourceContent(session)));
+            try (RemoteSession session = source.asRewind(address, SourceDataDirectory.TIMEOUT)) {
+                return need.applyAsLong(RepairSpace.on(path, data, new SourceDataDirectory(session)));
             } catch (IOException | SQLException e) {
                 LOG.log(
                         System.Logger.Level.INFO,
@@ -305,9 +305,9 @@ final class DivergedWal {
         };
     }
 
-    private String keep(LostCommits commits, boolean acknowledged, SavedWal.Room repair)
+    private String keep(LostCommits commits, boolean acknowledged, SavedWal.SpaceNeeded repair)
             throws IOException, InterruptedException {
-        String sentence = commits.sentence();
+        String sentence = commits.summary();
         if (commits.isEmpty()) {
             LOG.log(System.Logger.Level.INFO, sentence);
             return sentence;

@@ -21,12 +21,12 @@ import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerRole;
 import io.tamada.pg.server.ServerStatus;
 import io.tamada.pg.sql.DriverSession;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.sql.SqlProbe;
-import io.tamada.pg.timeline.OwnWal;
+import io.tamada.pg.timeline.LocalWalReplay;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 final class DivergenceCheck {
 
     private final DataStore store;
-    private final KeptSession sql;
-    private final OwnWal ownWal;
+    private final PersistentSession sql;
+    private final LocalWalReplay ownWal;
     private final Logins logins;
     private final RewindSource source;
     private final ServerRole role;
@@ -52,8 +52,8 @@ final class DivergenceCheck {
     DivergenceCheck(
             PgInstance instance,
             DataStore store,
-            KeptSession sql,
-            OwnWal ownWal,
+            PersistentSession sql,
+            LocalWalReplay ownWal,
             Logins logins,
             RewindSource source,
             ServerRole role) {
@@ -91,7 +91,7 @@ final class DivergenceCheck {
                             : compare(local, replayed, address, by);
             return found instanceof Divergence.Undecided
                             && upstream instanceof Upstream.Remote
-                            && isWithinAny(replayed, address, by)
+                            && anyHostHasAllLocalWal(replayed, address, by)
                     ? new Divergence.None()
                     : found;
         } catch (SQLException e) {
@@ -102,7 +102,7 @@ final class DivergenceCheck {
 
     /// Whether a server of another site has all WAL of this running standby on the same timeline.
     /// That is evident even if that site has no primary.
-    private boolean isWithinAny(boolean replayed, ServerAddress site, Deadline by)
+    private boolean anyHostHasAllLocalWal(boolean replayed, ServerAddress site, Deadline by)
             throws InterruptedException {
         ControlData own = postmaster.find() != null ? controlFile.ifKnown(by.remaining()) : null;
         if (own == null || !(replayed || hasReplayedOwn(own.latestTimeline()))) {
@@ -141,7 +141,7 @@ final class DivergenceCheck {
     private @Nullable Local local(Deadline by) throws InterruptedException {
         Postmaster.Running running = postmaster.find();
         if (running != null) {
-            Local asked = askRunning();
+            Local asked = queryRunningServer();
             if (asked != null
                     || ServerStatus.of(running.file(), data.version(), sql).equals("ready")) {
                 return asked;
@@ -169,7 +169,7 @@ final class DivergenceCheck {
 
     /// Whether a standby may have WAL past a fork point, or on a timeline that the source has
     /// skipped.
-    private boolean strays(WalComparison comparison, Deadline by)
+    private boolean mayHaveUnreplayedDivergence(WalComparison comparison, Deadline by)
             throws SQLException, InterruptedException {
         Map<Timeline, Lsn> limits = new LinkedHashMap<>();
         comparison.forks().forEach(fork -> limits.put(fork.parent(), fork.at()));
@@ -190,7 +190,7 @@ final class DivergenceCheck {
         return false;
     }
 
-    private @Nullable Local askRunning() {
+    private @Nullable Local queryRunningServer() {
         Sql.Target target = logins.local();
         // A replication connection accepts no SQL before PostgreSQL 10. A database replication
         // connection needs no separate line in pg_hba.conf.
@@ -233,20 +233,20 @@ final class DivergenceCheck {
             WalComparison.Start start = comparison.startToCompare();
             boolean differs =
                     start != null
-                            && new BranchStart(local.timeline(), start.from(), start.to())
+                            && new TimelineStart(local.timeline(), start.from(), start.to())
                                     .differs(data, segmentSize(by), connection);
             Lsn end =
                     comparison.needsEndOfWal()
                             ? wal.endOfLast(local.timeline(), local.position(), by.remaining())
                             : null;
-            return comparison.verdict(differs, end, !replayed && strays(comparison, by));
+            return comparison.verdict(differs, end, !replayed && mayHaveUnreplayedDivergence(comparison, by));
         } catch (ComparisonLogin.NotPrimaryException e) {
             return new Divergence.Undecided(Errors.text(e));
         }
     }
 
     private long segmentSize(Deadline by) throws SQLException, InterruptedException {
-        ControlFile.Read control = controlFile.recent(by.remaining());
+        ControlFile.ControlFileContent control = controlFile.recent(by.remaining());
         if (control == null) {
             throw new SQLException("could not read the local control file");
         }

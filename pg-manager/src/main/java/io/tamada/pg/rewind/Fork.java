@@ -26,8 +26,8 @@ record Fork(Timeline timeline, Lsn at) {
         Lsn last = Lsn.ZERO;
         Timeline shared = Timeline.FIRST;
         for (int i = 0; ; i++) {
-            Stretch a = Stretch.number(i, ourHistory, ours);
-            Stretch b = Stretch.number(i, theirHistory, theirs);
+            TimelineSpan a = TimelineSpan.number(i, ourHistory, ours);
+            TimelineSpan b = TimelineSpan.number(i, theirHistory, theirs);
             if (a == null || b == null) {
                 return null;
             }
@@ -61,12 +61,12 @@ record Fork(Timeline timeline, Lsn at) {
             TimelineHistory ourHistory,
             Timeline theirs,
             TimelineHistory theirHistory) {
-        Map<Timeline, Lsn> shared = RewoundWal.beginnings(ours, ourHistory);
-        shared.entrySet().retainAll(RewoundWal.beginnings(theirs, theirHistory).entrySet());
+        Map<Timeline, Lsn> shared = RewoundWal.timelineStarts(ours, ourHistory);
+        shared.entrySet().retainAll(RewoundWal.timelineStarts(theirs, theirHistory).entrySet());
         int common = 0;
-        for (Stretch next = Stretch.number(1, ourHistory, ours);
+        for (TimelineSpan next = TimelineSpan.number(1, ourHistory, ours);
                 next != null && shared.containsKey(next.timeline());
-                next = Stretch.number(common + 1, ourHistory, ours)) {
+                next = TimelineSpan.number(common + 1, ourHistory, ours)) {
             common++;
         }
         return !Objects.equals(
@@ -85,15 +85,15 @@ record Fork(Timeline timeline, Lsn at) {
     /// One timeline in the history.
     ///
     /// @param end null for the current timeline
-    private record Stretch(Timeline timeline, @Nullable Lsn end) {
+    private record TimelineSpan(Timeline timeline, @Nullable Lsn end) {
 
-        static @Nullable Stretch number(int i, TimelineHistory history, Timeline present) {
+        static @Nullable TimelineSpan number(int i, TimelineHistory history, Timeline present) {
             int ended = history.switches().size();
             if (i < ended) {
                 TimelineHistory.Switch s = history.switches().get(i);
-                return new Stretch(s.parent(), s.at());
+                return new TimelineSpan(s.parent(), s.at());
             }
-            return i == ended ? new Stretch(present, null) : null;
+            return i == ended ? new TimelineSpan(present, null) : null;
         }
     }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// are read once, and may be too many to hold in memory.
 final class LostCommits implements AutoCloseable {
 
-    private static final Duration READING_MAX = Duration.ofMinutes(10);
+    private static final Duration READ_TIMEOUT = Duration.ofMinutes(10);
 
     /// The WAL of the local data.
     ///
@@ -48,10 +48,10 @@ final class LostCommits implements AutoCloseable {
     private @Nullable Commit last;
 
     /// Why some WAL could not be read, so that there may be more commits; null if all WAL was read.
-    private @Nullable String gap;
+    private @Nullable String readProblem;
 
     /// A caveat that is appended to the summary and to the list; usually empty.
-    private String doubt = "";
+    private String caveat = "";
 
     private LostCommits(DataDirectory data, WalRecords records, Wal wal, Fork fork) {
         this.data = data;
@@ -66,12 +66,12 @@ final class LostCommits implements AutoCloseable {
         for (WalSegment segment : wal.files()) {
             if (!segment.timeline().isBefore(fork.timeline())
                     && segment.end().isAfter(fork.at())
-                    && segment.isBegunIn(data.walDirectory())) {
+                    && segment.hasWalIn(data.walDirectory())) {
                 lost.written.add(segment);
             }
         }
         try {
-            lost.gap = lost.read().map(Finding::text).orElse(null);
+            lost.readProblem = lost.read().map(Finding::text).orElse(null);
             return lost;
         } catch (InterruptedException | RuntimeException e) {
             lost.close();
@@ -87,8 +87,8 @@ final class LostCommits implements AutoCloseable {
     }
 
     /// Notes that the divergence point may be later than the one that was given.
-    void mayIncludeCommon() {
-        doubt =
+    void noteInexactFork() {
+        caveat =
                 "The source may have the first of them: it has removed the WAL that would show that";
     }
 
@@ -100,7 +100,7 @@ final class LostCommits implements AutoCloseable {
     /// Whether it is certain that no commit was lost.
     boolean isEmpty() {
         return count == 0
-                && (gap == null || (!wal.known().isAfter(fork.at()) && segments().isEmpty()));
+                && (readProblem == null || (!wal.known().isAfter(fork.at()) && segments().isEmpty()));
     }
 
     /// Returns a name for the directory of the saved WAL. It depends only on the fork and the last commit, so a later
@@ -114,12 +114,12 @@ final class LostCommits implements AutoCloseable {
                 String.valueOf(last).hashCode());
     }
 
-    String sentence() {
-        String because = gap == null ? "" : "; could not read the WAL to its end: " + gap;
+    String summary() {
+        String because = readProblem == null ? "" : "; could not read the WAL to its end: " + readProblem;
         if (first == null || last == null) {
             return "%s on timeline %s after the divergence point %s%s"
                     .formatted(
-                            gap == null
+                            readProblem == null
                                     ? "no transaction was committed"
                                     : "it is unknown whether a transaction was committed",
                             fork.timeline(),
@@ -128,21 +128,21 @@ final class LostCommits implements AutoCloseable {
         }
         return "%s%s committed transactions were lost in the failover: timeline %s from %s to %s, %s to %s%s"
                 .formatted(
-                        gap == null ? "" : "at least ",
+                        readProblem == null ? "" : "at least ",
                         count,
                         fork.timeline(),
                         first.at(),
                         last.at(),
                         first.time(),
                         last.time(),
-                        doubt.isEmpty() ? because : because + ". " + doubt);
+                        caveat.isEmpty() ? because : because + ". " + caveat);
     }
 
     /// Writes a heading, and one line for each commit.
     void list(Path file) throws IOException {
-        list.copyTo(file, gap);
-        if (!doubt.isEmpty()) {
-            Files.writeString(file, "\n" + doubt + ".\n", StandardOpenOption.APPEND);
+        list.copyTo(file, readProblem);
+        if (!caveat.isEmpty()) {
+            Files.writeString(file, "\n" + caveat + ".\n", StandardOpenOption.APPEND);
         }
     }
 
@@ -163,7 +163,7 @@ final class LostCommits implements AutoCloseable {
 
     private List<WalSegment> segments() {
         // The last record may continue in the next segment.
-        Lsn end = gap == null && last != null ? last.at().plus(wal.segmentSize()) : null;
+        Lsn end = readProblem == null && last != null ? last.at().plus(wal.segmentSize()) : null;
         return written.stream()
                 .filter(segment -> end == null || !segment.start().isAfter(end))
                 .toList();
@@ -208,14 +208,14 @@ final class LostCommits implements AutoCloseable {
             return from.isBefore(needed) ? missing(timeline, from) : Optional.empty();
         }
         WalSegment last = first.lastIn(data.walDirectory(), end);
-        WalRecords.Unread unread =
+        WalRecords.ReadFailure unread =
                 records.commits(
                         first,
                         last,
                         Lsn.max(from, first.start()),
                         end == null || end.isAfter(last.end()) ? last.end() : end,
                         this::add,
-                        READING_MAX);
+                        READ_TIMEOUT);
         if (first.start().isAfter(from)) {
             return missing(timeline, from);
         }

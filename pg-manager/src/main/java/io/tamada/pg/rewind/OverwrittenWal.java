@@ -32,11 +32,11 @@ record OverwrittenWal(
     private static final long REMOVED = -2;
 
     /// @param exact false if the fork may be later, in a segment that the source has removed
-    record Found(Fork fork, boolean exact) {}
+    record DetectedFork(Fork fork, boolean exact) {}
 
     /// @param sourceEnd the end of the source's WAL, read after the local server has stopped
     /// @return null if the WAL is equal, or if either server has removed all that would differ
-    @Nullable Found fork(Lsn sourceEnd, int pageSize)
+    @Nullable DetectedFork fork(Lsn sourceEnd, int pageSize)
             throws IOException, SQLException, InterruptedException {
         WalEnd local = new WalEnd(data.walDirectory(), wal.timeline(), wal.segmentSize(), pageSize);
         Lsn own = local.after(wal.known());
@@ -49,7 +49,7 @@ record OverwrittenWal(
         for (WalSegment segment : wal.files()) {
             if (!segment.timeline().equals(wal.timeline())
                     || !segment.start().isBefore(end)
-                    || !segment.isBegunIn(data.walDirectory())) {
+                    || !segment.hasWalIn(data.walDirectory())) {
                 continue;
             }
             long offset =
@@ -59,19 +59,19 @@ record OverwrittenWal(
             } else if (offset == EQUAL || isPadding(local, segment, offset)) {
                 uncompared = null;
             } else if (uncompared != null && offset < FIRST_RECORDS_BYTES) {
-                return new Found(new Fork(wal.timeline(), uncompared), false);
+                return new DetectedFork(new Fork(wal.timeline(), uncompared), false);
             } else if (first && offset < FIRST_RECORDS_BYTES) {
                 // With this position, the list of commits reports that an earlier segment is missing.
                 Lsn earlier = Lsn.of(segment.start().value() - segment.size());
-                return new Found(new Fork(wal.timeline(), earlier), true);
+                return new DetectedFork(new Fork(wal.timeline(), earlier), true);
             } else {
                 Lsn record = segment.start().plus(recordBefore(offset, pageSize));
-                return new Found(new Fork(wal.timeline(), record), true);
+                return new DetectedFork(new Fork(wal.timeline(), record), true);
             }
             first = false;
         }
         return own.isAfter(sourceEnd) && source.checks().refusal(address).isEmpty()
-                ? new Found(new Fork(wal.timeline(), sourceEnd), true)
+                ? new DetectedFork(new Fork(wal.timeline(), sourceEnd), true)
                 : null;
     }
 
@@ -104,7 +104,7 @@ record OverwrittenWal(
             }
             return comparison.first;
         } catch (SQLException e) {
-            if (WalStream.isGone(e)) {
+            if (WalStream.isSegmentRemoved(e)) {
                 return REMOVED;
             }
             throw e;

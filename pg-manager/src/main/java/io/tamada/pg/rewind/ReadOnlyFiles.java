@@ -3,7 +3,7 @@ package io.tamada.pg.rewind;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.os.FileTrees;
-import io.tamada.pg.source.SourceContent;
+import io.tamada.pg.source.SourceDataDirectory;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.sql.Sql;
@@ -63,7 +63,7 @@ final class ReadOnlyFiles implements AutoCloseable {
                             + " the data directory, or make the agent's user its owner");
         }
         if (Files.isDirectory(path)) {
-            FileTrees.each(path, this::makeWritable);
+            FileTrees.forEachEntry(path, this::makeWritable);
         }
     }
 
@@ -83,7 +83,7 @@ final class ReadOnlyFiles implements AutoCloseable {
     private boolean sourceHas(Path file) throws IOException {
         String name = data.root().relativize(file).toString();
         try (RemoteSession connection = source.asRewind(address)) {
-            return new SourceContent(connection).has(name);
+            return new SourceDataDirectory(connection).has(name);
         } catch (SQLException e) {
             throw new IOException(
                     "could not check whether the source has " + name + ": " + Sql.problem(e), e);

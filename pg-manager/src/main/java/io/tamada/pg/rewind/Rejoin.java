@@ -17,14 +17,14 @@ import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.server.OrphanedProcesses;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ServerRun;
+import io.tamada.pg.server.ServerLifecycle;
 import io.tamada.pg.server.TaskProblems;
 import io.tamada.pg.settings.ServerSettings;
 import io.tamada.pg.source.SourceCheck;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.ServerAddress;
 import io.tamada.pg.task.ServerControl;
-import io.tamada.pg.timeline.OwnWal;
+import io.tamada.pg.timeline.LocalWalReplay;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +44,7 @@ public final class Rejoin {
     public Rejoin(
             Background background,
             PgInstance instance,
-            KeptSession sql,
+            PersistentSession sql,
             Logins logins,
             SourceCheck sources,
             DataStore store,
@@ -52,9 +52,9 @@ public final class Rejoin {
             ServerControl server,
             OrphanedProcesses orphans,
             DataWriters writers,
-            OwnWal ownWal,
+            LocalWalReplay ownWal,
             ServerRole role,
-            ServerRun run,
+            ServerLifecycle run,
             TaskProblems taskProblems) {
         RewindSource source = new RewindSource(instance::settings, logins, sources);
         divergence = new DivergenceCheck(instance, store, sql, ownWal, logins, source, role);
@@ -94,13 +94,13 @@ public final class Rejoin {
 
     /// First kills an earlier `pg_rewind` that waits for a frozen source.
     public TaskResult rewind(Upstream source, TaskProgress progress) throws InterruptedException {
-        stalledRewind.end(source);
+        stalledRewind.killIfStalled(source);
         return rewind.run(source, progress);
     }
 
     /// Kills an earlier `pg_rewind` that waits for a frozen source, and would prevent a start.
     public void endStalledRewind() throws InterruptedException {
-        stalledRewind.endBeforeStart();
+        stalledRewind.killIfStalledBeforeStart();
     }
 
     /// Deletes saved WAL of unacknowledged commits if a clone from this source needs the space.

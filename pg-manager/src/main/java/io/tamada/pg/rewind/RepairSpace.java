@@ -4,7 +4,7 @@ import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.source.RemoteWal;
-import io.tamada.pg.source.SourceContent;
+import io.tamada.pg.source.SourceDataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -22,7 +22,7 @@ record RepairSpace(long newWal, long oldWal, long tables, int major) {
     private static final long LAST_BATCH = 1000L << 20;
 
     /// Measures the volume that has this path, or would get it.
-    static RepairSpace on(Path path, DataDirectory data, SourceContent source)
+    static RepairSpace on(Path path, DataDirectory data, SourceDataDirectory source)
             throws IOException, SQLException {
         long newWal = 0;
         long oldWal = 0;

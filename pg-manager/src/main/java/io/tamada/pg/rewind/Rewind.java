@@ -30,7 +30,7 @@ import io.tamada.pg.os.Wait;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ServerRun;
+import io.tamada.pg.server.ServerLifecycle;
 import io.tamada.pg.server.TaskProblems;
 import io.tamada.pg.settings.RecoverySettings;
 import io.tamada.pg.sql.PgVersion;
@@ -85,7 +85,7 @@ final class Rewind {
     private final ServerControl server;
     private final DataWriters writers;
     private final ServerRole role;
-    private final ServerRun run;
+    private final ServerLifecycle run;
     private final TaskProblems taskProblems;
     private final RewindSource source;
     private final DivergedWal divergedWal;
@@ -102,7 +102,7 @@ final class Rewind {
             ServerControl server,
             DataWriters writers,
             ServerRole role,
-            ServerRun run,
+            ServerLifecycle run,
             TaskProblems taskProblems,
             RewindSource source,
             DivergedWal divergedWal,
@@ -131,7 +131,7 @@ final class Rewind {
         TaskResult result;
         try {
             result =
-                    archive.excluding(
+                    archive.withDeliverySuspended(
                             () -> runSteps(upstream, instance.clusterSettings(), progress));
         } finally {
             store.discardUnusedHostFiles();
@@ -177,7 +177,7 @@ final class Rewind {
     private void checkRewindIsPossible(ServerAddress address)
             throws StepFailed, InterruptedException {
         try {
-            failOn(source.checks().notCheckpointed(address), true);
+            failOn(source.checks().ensureCheckpointed(address), true);
         } catch (SQLException e) {
             throw new StepFailed(
                     "the rewind role could not query the source: " + Sql.problem(e), true);
@@ -200,7 +200,7 @@ final class Rewind {
     // Step 2: save this host's own files, such as certificates, and stop the server.
 
     private void stopServer(TaskProgress progress) throws StepFailed, InterruptedException {
-        failOn(store.saveHostFiles(), true);
+        failOn(store.prepareHostFileCopies(), true);
         failUnlessSucceeded(server.stopFast(progress));
     }
 
@@ -218,7 +218,7 @@ final class Rewind {
     /// Returns a description of the lost commits; null if no WAL follows the divergence point.
     private @Nullable String preserveWal(ServerAddress address, @Nullable SourceHistory history)
             throws StepFailed, InterruptedException {
-        failOn(archive.rescue(true, history), true);
+        failOn(archive.saveUnarchivedWal(true, history), true);
         try {
             return divergedWal.save(address, true);
         } catch (IOException e) {
@@ -257,7 +257,7 @@ final class Rewind {
                             + " begins before its parent",
                     false);
         }
-        failOnObstacle(RewindObstacles.ofSpace(data, source, address));
+        failOnObstacle(RewindObstacles.findLackOfSpace(data, source, address));
     }
 
     private boolean wouldMissFork(SourceHistory theirs) throws InterruptedException {
@@ -321,7 +321,7 @@ final class Rewind {
         TimelineHistory history = read == null ? null : data.history(read.latestTimeline());
         return read == null || history == null
                 ? Map.of()
-                : RewoundWal.beginnings(read.latestTimeline(), history);
+                : RewoundWal.timelineStarts(read.latestTimeline(), history);
     }
 
     /// Whether `--restore-target-wal` can be used. `pg_rewind` takes `restore_command` from the configuration of the
@@ -340,7 +340,7 @@ final class Rewind {
             readOnly.makeWritable();
             store.beginRewind();
         } catch (IOException e) {
-            store.releaseHostFiles();
+            store.restoreHostFilesIfComplete();
             throw e;
         }
     }
@@ -364,7 +364,7 @@ final class Rewind {
             boolean restored =
                     !restoresWal
                             && !restoreCommand.isEmpty()
-                            && writers.run(archive.restoring(restoreCommand, segment)).succeeded();
+                            && writers.run(archive.segmentRestoreCommand(restoreCommand, segment)).succeeded();
             if (!restored && !removed.fetch(segment)) {
                 break;
             }
@@ -407,7 +407,7 @@ final class Rewind {
             throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                store.tidyRewound(formerTimelines);
+                store.cleanUpAfterRewind(formerTimelines);
                 fileWriter.restoreBackups();
                 fileWriter.markStandby(programs.version());
                 store.commitRewind();
@@ -428,7 +428,7 @@ final class Rewind {
     }
 
     private void reportRewound(TaskProgress progress) {
-        role.hasStandbyData();
+        role.recordStandbyData();
         run.dataReplaced();
         progress.state(PostgresState.STOPPED);
     }

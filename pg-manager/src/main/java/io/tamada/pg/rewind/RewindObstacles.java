@@ -8,7 +8,7 @@ import io.tamada.pg.os.FileTrees;
 import io.tamada.pg.os.Mounts;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.source.RemoteWal;
-import io.tamada.pg.source.SourceContent;
+import io.tamada.pg.source.SourceDataDirectory;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.ServerAddress;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /// Finds problems that would make `pg_rewind` fail after it has begun to change the data. Its own `--dry-run` skips
 /// every write, and so does not find problems of the target directory.
-record RewindObstacles(DataDirectory data, SourceContent source) {
+record RewindObstacles(DataDirectory data, SourceDataDirectory source) {
 
     private static final System.Logger LOG = System.getLogger(RewindObstacles.class.getName());
     private static final int NAMES_PER_QUERY = 200;
@@ -44,25 +44,25 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
                 source,
                 address,
                 List.of(
-                        RewindObstacles::linkedInside,
-                        RewindObstacles::newTablespace,
-                        RewindObstacles::ofTarget,
-                        RewindObstacles::ofSource,
-                        RewindObstacles::space));
+                        RewindObstacles::checkLinksIntoDataDirectory,
+                        RewindObstacles::checkNewTablespaces,
+                        RewindObstacles::checkTargetFiles,
+                        RewindObstacles::checkSourceFiles,
+                        RewindObstacles::checkFreeSpace));
     }
 
     /// Checks only the free space, which shrinks when WAL is saved.
-    static Optional<Finding> ofSpace(
+    static Optional<Finding> findLackOfSpace(
             DataDirectory data, RewindSource source, ServerAddress address) {
-        return first(data, source, address, List.of(RewindObstacles::space));
+        return first(data, source, address, List.of(RewindObstacles::checkFreeSpace));
     }
 
     private static Optional<Finding> first(
             DataDirectory data, RewindSource source, ServerAddress address, List<Check> checks) {
-        try (RemoteSession session = source.asRewind(address, SourceContent.TIMEOUT)) {
-            return new RewindObstacles(data, new SourceContent(session)).first(checks);
+        try (RemoteSession session = source.asRewind(address, SourceDataDirectory.TIMEOUT)) {
+            return new RewindObstacles(data, new SourceDataDirectory(session)).first(checks);
         } catch (SQLException e) {
-            skipped(e);
+            logSkipped(e);
             return Optional.empty();
         }
     }
@@ -75,7 +75,7 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
                     return obstacle;
                 }
             } catch (IOException | UncheckedIOException | SQLException e) {
-                skipped(e);
+                logSkipped(e);
             }
         }
         return Optional.empty();
@@ -86,14 +86,14 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
         return Optional.of(ServerAlarms.REWIND_FAILED.finding(message, ""));
     }
 
-    private static void skipped(Exception e) {
+    private static void logSkipped(Exception e) {
         LOG.log(System.Logger.Level.INFO, "Skipped a check before the rewind: {0}", Errors.text(e));
     }
 
     /// Finds a WAL directory or tablespace whose link points into the data directory. `pg_rewind` sees such a directory
     /// under two names, and fails when it creates or removes an entry for the second time. If the source keeps that
     /// directory elsewhere, `pg_rewind` deletes the tables and reports success.
-    private Optional<Finding> linkedInside() throws IOException, SQLException {
+    private Optional<Finding> checkLinksIntoDataDirectory() throws IOException, SQLException {
         for (Path target : data.links().values()) {
             String name = data.nameOf(target);
             if (name != null && !hasSameEntries(name)) {
@@ -137,7 +137,7 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
 
     /// Checks the locations of tablespaces that only the source has. `pg_rewind` links to the source's location, and
     /// creates only what is below it.
-    private Optional<Finding> newTablespace() throws IOException, SQLException {
+    private Optional<Finding> checkNewTablespaces() throws IOException, SQLException {
         String version = "PG_" + data.version().majorText() + "_";
         for (Map.Entry<String, String> tablespace : source.tablespaces().entrySet()) {
             Path location = Path.of(tablespace.getValue());
@@ -162,7 +162,7 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
     }
 
     /// Finds local files and mount points that `pg_rewind` cannot handle. Read-only files are left to [ReadOnlyFiles].
-    private Optional<Finding> ofTarget() throws IOException, SQLException {
+    private Optional<Finding> checkTargetFiles() throws IOException, SQLException {
         for (UnusualFile file : UnusualFile.in(data)) {
             String problem =
                     switch (file.trait()) {
@@ -204,7 +204,7 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
                 .equals(Set.copyOf(source.entries(directory.name())));
     }
 
-    private Optional<Finding> ofSource() throws SQLException {
+    private Optional<Finding> checkSourceFiles() throws SQLException {
         // Before PostgreSQL 15, pg_rewind does not open an empty file, so a socket does no harm.
         if (source.session().major() >= 15
                 && source.entries(".").stream()
@@ -217,15 +217,15 @@ record RewindObstacles(DataDirectory data, SourceContent source) {
 
     /// Checks the free space. The estimate is optimistic: it includes only what is certain to be needed, and all that
     /// the rewind may free.
-    private Optional<Finding> space() throws IOException, SQLException {
+    private Optional<Finding> checkFreeSpace() throws IOException, SQLException {
         Path wal = data.walDirectory();
         long newWal = RepairSpace.newWal(data, Set.copyOf(RemoteWal.names(source.session())));
-        if (Mounts.shortage(wal, newWal) == 0) {
+        if (Mounts.missingBytes(wal, newWal) == 0) {
             // In most cases the WAL fits, and the table files need not be measured.
             return Optional.empty();
         }
         long lacking =
-                Mounts.shortage(
+                Mounts.missingBytes(
                         wal, RepairSpace.on(wal, data, source).leastForRewind(otherFiles()));
         if (lacking <= 0) {
             return Optional.empty();

@@ -58,7 +58,7 @@ final class SavedWal {
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
 
     /// Returns how many bytes the repair needs on the volume of a path.
-    interface Room {
+    interface SpaceNeeded {
         long on(Path path);
     }
 
@@ -92,7 +92,7 @@ final class SavedWal {
     /// @param acknowledged whether the commits may have been acknowledged to clients
     /// @param repair the space that must stay free for the rewind or clone; ignored for acknowledged commits
     /// @return the directory with the saved WAL
-    Path save(LostCommits commits, boolean acknowledged, Room repair)
+    Path save(LostCommits commits, boolean acknowledged, SpaceNeeded repair)
             throws IOException, InterruptedException {
         String stem = prefix() + commits.name();
         String kind = acknowledged ? LOST : UNCONFIRMED;
@@ -145,7 +145,7 @@ final class SavedWal {
             for (Path file : files) {
                 Files.copy(file, copy(file, work));
             }
-            FileTrees.each(
+            FileTrees.forEachEntry(
                     work, file -> Files.setPosixFilePermissions(file, DurableFiles.OWNER_ONLY));
             TreeFlush.flush(List.of(work));
             if (!Files.exists(directory)) {
@@ -217,7 +217,7 @@ final class SavedWal {
 
     /// Deletes the saved WAL of unacknowledged commits, the oldest first, if a rewind or a clone needs the space. It is
     /// kept if the space would not be enough even then.
-    void makeRoomFor(Room repair) throws IOException {
+    void makeRoomFor(SpaceNeeded repair) throws IOException {
         List<Path> copies = find(UNCONFIRMED);
         copies.sort(Comparator.comparingLong(directory -> directory.toFile().lastModified()));
         for (Path directory : copies) {
@@ -258,7 +258,7 @@ final class SavedWal {
                 Pattern.compile(
                         Pattern.quote(prefix()) + "timeline-[-0-9A-Fa-f]+" + Pattern.quote(kind));
         List<Path> found = new ArrayList<>();
-        for (Path place : places().lasting()) {
+        for (Path place : places().survivingRepair()) {
             if (isUsable(place)) {
                 for (String name : DataDirectory.names(place, own.asMatchPredicate())) {
                     Path directory = place.resolve(name);

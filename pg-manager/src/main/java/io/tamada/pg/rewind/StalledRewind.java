@@ -36,13 +36,13 @@ final class StalledRewind {
 
     /// If the divergence check has failed, the standby is started without an upstream. The leader is then taken to be
     /// the server of the last attempted check.
-    void endBeforeStart() throws InterruptedException {
-        end(role.lastCompared());
+    void killIfStalledBeforeStart() throws InterruptedException {
+        killIfStalled(role.lastCompared());
     }
 
     /// Killing `pg_rewind` may force a new clone. So it is killed only if another server leads by now, the program is
     /// idle, and its own source does not respond.
-    void end(Upstream leader) throws InterruptedException {
+    void killIfStalled(Upstream leader) throws InterruptedException {
         ServerAddress wanted = source.address(leader);
         List<OsProcess> programs = wanted == null ? List.of() : orphans.all();
         ServerAddress used = sourceOf(programs);
@@ -57,9 +57,9 @@ final class StalledRewind {
         do {
             Wait.pause(SAMPLE);
             stalled = meter.stalled();
-        } while (!stalled.isZero() && stalled.compareTo(IDLE) < 0 && orphans.on().isPresent());
+        } while (!stalled.isZero() && stalled.compareTo(IDLE) < 0 && orphans.obstacle().isPresent());
         if (stalled.compareTo(IDLE) >= 0 && !source.responds(used)) {
-            orphans.endRewind(
+            orphans.killRewind(
                     "it makes no progress, and its source " + used.urlForm() + " does not respond");
         }
     }

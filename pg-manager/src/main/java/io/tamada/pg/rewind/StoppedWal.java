@@ -32,7 +32,7 @@ record StoppedWal(ControlFile control, DataDirectory data) {
     }
 
     private @Nullable Lsn read(Deadline by) throws IOException, InterruptedException {
-        ControlFile.Read read = control.readAll(by.remaining());
+        ControlFile.ControlFileContent read = control.readAll(by.remaining());
         return read == null
                 ? null
                 : new WalEnd(

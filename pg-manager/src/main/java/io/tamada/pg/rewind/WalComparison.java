@@ -59,7 +59,7 @@ public record WalComparison(Local local, @Nullable TimelineHistory ours, Source 
     /// the same number and start position, and differ only in their first record.
     public @Nullable Start startToCompare() {
         Lsn end = source.timeline.equals(local.timeline) ? source.position : fork();
-        return ours == null || ours.isEmpty() || end == null || byHistory() != null
+        return ours == null || ours.isEmpty() || end == null || verdictFromHistory() != null
                 ? null
                 : new Start(ours.last().at(), end.isBefore(local.position) ? end : local.position);
     }
@@ -70,7 +70,7 @@ public record WalComparison(Local local, @Nullable TimelineHistory ours, Source 
         return !local.inRecovery
                 && fork != null
                 && local.position.isBefore(fork)
-                && byHistory() == null;
+                && verdictFromHistory() == null;
     }
 
     /// Returns the points past which a standby must have no WAL. Neither its replay position nor
@@ -83,19 +83,19 @@ public record WalComparison(Local local, @Nullable TimelineHistory ours, Source 
 
     /// @param startDiffers whether the bytes of [#startToCompare] differ
     /// @param endOfWal the end of the local WAL; null if it is unknown or not needed
-    /// @param strays whether a standby may have WAL that the source lacks, such as past one of
+    /// @param mayHaveUnreplayedDivergence whether a standby may have WAL that the source lacks, such as past one of
     ///   [#forks]
-    public Divergence verdict(boolean startDiffers, @Nullable Lsn endOfWal, boolean strays) {
+    public Divergence verdict(boolean startDiffers, @Nullable Lsn endOfWal, boolean mayHaveUnreplayedDivergence) {
         Divergence replayed = verdict(startDiffers, endOfWal);
         // Until the standby has replayed that WAL, pg_rewind would find nothing to do.
-        return strays && replayed instanceof Divergence.None
+        return mayHaveUnreplayedDivergence && replayed instanceof Divergence.None
                 ? new Divergence.Undecided("WAL that the source may lack has not been replayed yet")
                 : replayed;
     }
 
     /// Decides only by the WAL up to the local position, without regard to WAL that is not replayed yet.
     public Divergence verdict(boolean startDiffers, @Nullable Lsn endOfWal) {
-        Divergence early = byHistory();
+        Divergence early = verdictFromHistory();
         if (early != null) {
             return early;
         }
@@ -136,7 +136,7 @@ public record WalComparison(Local local, @Nullable TimelineHistory ours, Source 
     }
 
     /// Returns the verdict if the identifiers and history files are enough for it.
-    private @Nullable Divergence byHistory() {
+    private @Nullable Divergence verdictFromHistory() {
         if (local.systemId != null && !local.systemId.equals(source.systemId)) {
             return new Divergence.Undecided(
                     "the source belongs to a different cluster: its system identifier is "

@@ -1,7 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ public final class Checkpointer {
 
     /// Selects the checkpointer if it is idle. It sleeps in these two wait events right after it
     /// has reloaded the configuration. The second does not exist before PostgreSQL 15.
-    private static final String RESTS =
+    private static final String IDLE_CHECKPOINTER =
             """
             SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'
               AND (wait_event IN ('CheckpointerMain', 'CheckpointWriteDelay')
@@ -35,34 +35,34 @@ public final class Checkpointer {
     /// since that was last empty or since this agent started.
     private volatile boolean behind = true;
 
-    private volatile boolean none;
+    private volatile boolean namesAreEmpty;
 
     private final PgInstance instance;
-    private final KeptSession sql;
+    private final PersistentSession sql;
 
-    public Checkpointer(PgInstance instance, KeptSession sql) {
+    public Checkpointer(PgInstance instance, PersistentSession sql) {
         this.instance = instance;
         this.sql = sql;
     }
 
     /// Records the `synchronous_standby_names` with which the server starts. All its processes have
     /// that value.
-    public void startsWith(String names) {
+    public void recordStartupNames(String names) {
         behind = names.isEmpty();
     }
 
     /// Records the `synchronous_standby_names` that the agent's session shows. The ordered value is
     /// not used, because any reload may be the one that applies it.
-    public void sessionHas(String names) {
-        none = names.isEmpty();
+    public void recordSessionNames(String names) {
+        namesAreEmpty = names.isEmpty();
         if (names.isEmpty()) {
             behind = true;
         }
     }
 
     /// Whether the session last showed an empty `synchronous_standby_names`.
-    public boolean sessionHasNone() {
-        return none;
+    public boolean areSessionNamesEmpty() {
+        return namesAreEmpty;
     }
 
     /// Whether commits might not wait yet, although the session shows these standby names.
@@ -73,32 +73,32 @@ public final class Checkpointer {
     /// Checks whether the checkpointer has loaded the standby names that the session shows, and
     /// remembers the result.
     public boolean hasCaughtUp() throws SQLException {
-        boolean caughtUp = hasRead();
+        boolean caughtUp = hasLoadedConfiguration();
         behind = !caughtUp;
         return caughtUp;
     }
 
     /// Checks whether the checkpointer has loaded the same configuration as the session.
-    public boolean hasRead() throws SQLException {
+    public boolean hasLoadedConfiguration() throws SQLException {
         try {
             return "t".equals(sql.one(HAS_READ))
-                    || rests(
+                    || isIdle(
                             instance.data().version().atLeast(100_000) ? byWaitEvent() : byTitle());
         } catch (SQLException e) {
             if (!Sql.isStarting(e)) {
                 throw e;
             }
-            return rests(byTitle());
+            return isIdle(byTitle());
         }
     }
 
-    private static boolean rests(@Nullable OsProcess process) {
+    private static boolean isIdle(@Nullable OsProcess process) {
         // If it has a child, it is waiting for archive_cleanup_command.
         return process != null && process.isSleeping() && process.children().isEmpty();
     }
 
     private @Nullable OsProcess byWaitEvent() throws SQLException {
-        String pid = sql.one(RESTS);
+        String pid = sql.one(IDLE_CHECKPOINTER);
         return pid == null ? null : OsProcess.of(Long.parseLong(pid));
     }
 

@@ -7,7 +7,7 @@ import io.tamada.pg.format.ControlFile;
 import io.tamada.pg.format.WalFiles;
 import io.tamada.pg.format.WalSegment;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -41,18 +41,18 @@ public final class ClosedStandby {
     ///
     /// @param closed whether that has lasted long enough to be certain. It then stays true until
     ///     the server accepts connections
-    private record Suspicion(OsProcess startup, long sinceNanos, boolean closed) {}
+    private record RefusalPeriod(OsProcess startup, long sinceNanos, boolean closed) {}
 
-    private final AtomicReference<@Nullable Suspicion> suspicion = new AtomicReference<>();
-    private final WalWait wait = new WalWait();
+    private final AtomicReference<@Nullable RefusalPeriod> refusalPeriod = new AtomicReference<>();
+    private final WalWaitDetector wait = new WalWaitDetector();
 
     /// The last WAL receiver that was seen writing WAL. Between two segments it has no file open.
     private volatile @Nullable OsProcess streamed;
 
     private final PgInstance instance;
-    private final KeptSession sql;
+    private final PersistentSession sql;
 
-    public ClosedStandby(PgInstance instance, KeptSession sql) {
+    public ClosedStandby(PgInstance instance, PersistentSession sql) {
         this.instance = instance;
         this.sql = sql;
     }
@@ -69,8 +69,8 @@ public final class ClosedStandby {
         if (startup == null) {
             return null;
         }
-        Suspicion before = suspicion.get();
-        Suspicion known = before != null && before.startup().equals(startup) ? before : null;
+        RefusalPeriod before = refusalPeriod.get();
+        RefusalPeriod known = before != null && before.startup().equals(startup) ? before : null;
         boolean closed = known != null && known.closed();
         boolean waits = wait.isWaiting(startup);
         OsProcess receiver = ServerProcesses.listedReceiver(instance.postmaster());
@@ -83,7 +83,7 @@ public final class ClosedStandby {
         }
         long since = known == null ? nowNanos : known.sinceNanos();
         boolean lasts = nowNanos - since >= OPENS_WITHIN.toNanos();
-        suspicion.compareAndSet(before, wal == null ? null : new Suspicion(startup, since, lasts));
+        refusalPeriod.compareAndSet(before, wal == null ? null : new RefusalPeriod(startup, since, lasts));
         return lasts ? wal : null;
     }
 
@@ -104,7 +104,7 @@ public final class ClosedStandby {
     }
 
     private @Nullable OsProcess streaming(@Nullable OsProcess receiver) {
-        if (receiver == null || (!receiver.equals(streamed) && !OpenWal.receives(receiver))) {
+        if (receiver == null || (!receiver.equals(streamed) && !OpenWal.hasReceivedWal(receiver))) {
             return null;
         }
         streamed = receiver;
@@ -116,7 +116,7 @@ public final class ClosedStandby {
     /// @param waits whether replay has reached the end of the WAL
     private @Nullable Wal read(OsProcess startup, boolean waits, @Nullable OsProcess receiver)
             throws InterruptedException {
-        ControlFile.Read read = instance.control().recent(CONTROL_WAIT);
+        ControlFile.ControlFileContent read = instance.control().recent(CONTROL_WAIT);
         Lsn consistent = read == null ? null : read.control().minRecoveryEnd();
         if (read == null
                 || consistent == null

@@ -13,15 +13,15 @@ public final class Fencing {
     private static final Duration FENCE_TIMEOUT = Duration.ofMillis(400);
 
     private final Postmaster postmaster;
-    private final Fences fences;
-    private final ServerRun run;
+    private final FenceCounter fences;
+    private final ServerLifecycle run;
     private final ServerRole role;
     private final RoleCallbacks callbacks;
 
     public Fencing(
             Postmaster postmaster,
-            Fences fences,
-            ServerRun run,
+            FenceCounter fences,
+            ServerLifecycle run,
             ServerRole role,
             RoleCallbacks callbacks) {
         this.postmaster = postmaster;
@@ -43,7 +43,7 @@ public final class Fencing {
         fences.fence();
         OsProcess running = postmaster.process();
         if (running != null) {
-            run.stops(running);
+            run.expectStop(running);
         }
         Duration remaining = by.remaining();
         boolean certain =
@@ -55,7 +55,7 @@ public final class Fencing {
                         ? "Fenced PostgreSQL: no server process is running"
                         : "Could not confirm that PostgreSQL is fenced: server processes may "
                                 + "still be running");
-        if (running != null && callbacks.knowServer()) {
+        if (running != null && callbacks.hasAnnouncedRole()) {
             // The callback must remove client routing to this host, especially if a process
             // survived.
             callbacks.stopped(role.current());

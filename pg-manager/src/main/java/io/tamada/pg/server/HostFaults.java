@@ -39,7 +39,7 @@ public final class HostFaults {
     private volatile long helperTime = SPAWN_HELPER.toFile().lastModified();
 
     /// Whether an error may go away without a change of the configuration or the permissions.
-    public static boolean mayPass(IOException e) {
+    public static boolean mayBeTransient(IOException e) {
         return !(e instanceof AccessDeniedException
                 || e instanceof NoSuchFileException
                 || e instanceof NotDirectoryException
@@ -74,7 +74,7 @@ public final class HostFaults {
         long time = SPAWN_HELPER.toFile().lastModified();
         String problem = null;
         if (time != helperTime) {
-            CommandResult result = runner.run(Command.of("/bin/sh", "-c", ":"), Binaries.QUICK);
+            CommandResult result = runner.run(Command.of("/bin/sh", "-c", ":"), Binaries.SHORT_TIMEOUT);
             if (result.succeeded()) {
                 helperTime = time;
             } else {

@@ -28,7 +28,7 @@ public final class LockFiles {
 
     /// Removes a `postmaster.pid` that contains no PID. Any other is kept, because PostgreSQL uses
     /// it to check whether the old shared memory is still in use.
-    public void releaseData() {
+    public void removeEmptyPidFile() {
         removeIf(data.file("postmaster.pid"), LockFiles::hasNoPid);
     }
 
@@ -36,7 +36,7 @@ public final class LockFiles {
     /// another server.
     ///
     /// @param directories the value of `unix_socket_directories`
-    public void releaseSockets(String directories, int port) {
+    public void removeStaleSocketLocks(String directories, int port) {
         String name = ".s.PGSQL." + port + ".lock";
         for (String directory : directories.split(",", -1)) {
             removeIf(
@@ -58,7 +58,7 @@ public final class LockFiles {
             String text = PostgresText.read(file).text();
             // Read the file first: a server enters its data directory before it creates any lock
             // file.
-            if (abandoned.test(text.lines().toList()) && postmaster.family().isEmpty()) {
+            if (abandoned.test(text.lines().toList()) && postmaster.serverProcesses().isEmpty()) {
                 Files.delete(file);
                 LOG.log(System.Logger.Level.INFO, "Removed stale lock file {0}", file);
             }

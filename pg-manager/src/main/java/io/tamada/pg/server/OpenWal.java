@@ -35,13 +35,13 @@ public final class OpenWal {
     }
 
     /// Whether a process is known to have no segment open.
-    static boolean hasNone(OsProcess process) {
+    static boolean hasNoOpenSegment(OsProcess process) {
         List<String> files = process.openFileNames();
         return files != null && files.stream().noneMatch(SEGMENT.asMatchPredicate());
     }
 
     /// Whether a WAL receiver is known to have received WAL.
-    static boolean receives(OsProcess receiver) {
+    static boolean hasReceivedWal(OsProcess receiver) {
         return segment(receiver) != null || titleIfHidden(receiver).contains(" streaming ");
     }
 

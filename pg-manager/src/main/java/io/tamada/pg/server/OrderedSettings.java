@@ -12,23 +12,23 @@ public final class OrderedSettings {
     ///     configuration
     /// @param synchronousNames null if the user's value applies
     /// @param feedbackNeeded whether logical slots need `hot_standby_feedback`
-    public record Orders(
+    public record OrderedValues(
             ClusterSettings cluster,
             boolean configured,
             @Nullable String synchronousNames,
             boolean feedbackNeeded) {}
 
-    private final AtomicReference<Orders> orders =
-            new AtomicReference<>(new Orders(ClusterSettings.DEFAULT, false, null, false));
+    private final AtomicReference<OrderedValues> orders =
+            new AtomicReference<>(new OrderedValues(ClusterSettings.DEFAULT, false, null, false));
 
     private volatile List<String> slotsBehind = List.of();
 
-    public Orders now() {
+    public OrderedValues current() {
         return orders.get();
     }
 
     public ClusterSettings cluster() {
-        return now().cluster();
+        return current().cluster();
     }
 
     /// Uses the last known dynamic configuration until one is ordered.
@@ -36,7 +36,7 @@ public final class OrderedSettings {
         orders.updateAndGet(o ->
                 o.configured()
                         ? o
-                        : new Orders(cluster, false, o.synchronousNames(), o.feedbackNeeded()));
+                        : new OrderedValues(cluster, false, o.synchronousNames(), o.feedbackNeeded()));
     }
 
     /// Sets the dynamic configuration. If the first one ordered has no synchronous mode, the
@@ -44,14 +44,14 @@ public final class OrderedSettings {
     public void configure(ClusterSettings cluster) {
         orders.updateAndGet(o -> {
             boolean keepsNames = o.configured() || cluster.replication().isSynchronous();
-            return new Orders(
+            return new OrderedValues(
                     cluster, true, keepsNames ? o.synchronousNames() : null, o.feedbackNeeded());
         });
     }
 
     public void useSynchronousNames(@Nullable String names) {
         orders.updateAndGet(
-                o -> new Orders(o.cluster(), o.configured(), names, o.feedbackNeeded()));
+                o -> new OrderedValues(o.cluster(), o.configured(), names, o.feedbackNeeded()));
     }
 
     /// Returns the slots of the quorum standbys that logical consumers should not wait for, the
@@ -66,9 +66,9 @@ public final class OrderedSettings {
 
     /// @return true if this is a change
     public boolean needFeedback(boolean needed) {
-        Orders before =
+        OrderedValues before =
                 orders.getAndUpdate(
-                        o -> new Orders(o.cluster(), o.configured(), o.synchronousNames(), needed));
+                        o -> new OrderedValues(o.cluster(), o.configured(), o.synchronousNames(), needed));
         return before.feedbackNeeded() != needed;
     }
 }

@@ -28,7 +28,7 @@ public final class OrphanedProcesses {
     }
 
     /// Returns a finding that names such a process; empty if there is none.
-    public Optional<Finding> on() {
+    public Optional<Finding> obstacle() {
         List<OsProcess> found = all();
         return found.isEmpty()
                 ? Optional.empty()
@@ -44,20 +44,20 @@ public final class OrphanedProcesses {
     }
 
     /// Kills a `pg_rewind` that would never end.
-    public void endRewind(String why) throws InterruptedException {
+    public void killRewind(String why) throws InterruptedException {
         var _ = actions.perform(Action.KILL_STALLED_REWIND, why, this::kill);
     }
 
     /// Kills these processes, for a task that replaces the data. Other tasks wait for them instead.
     ///
     /// @return a finding that names a process that has survived; empty if none has
-    public Optional<Finding> end() throws InterruptedException {
+    public Optional<Finding> killAll() throws InterruptedException {
         var _ =
                 actions.perform(
                         Action.KILL_ORPHANED_PROGRAMS,
                         "they have outlived an earlier agent",
                         this::kill);
-        return on();
+        return obstacle();
     }
 
     private List<String> kill() throws InterruptedException {
@@ -66,7 +66,7 @@ public final class OrphanedProcesses {
         for (OsProcess process : unrecorded()) {
             found.add(process);
             process.signal(Signal.KILL);
-            boolean _ = process.awaitExit(Binaries.QUICK);
+            boolean _ = process.awaitExit(Binaries.SHORT_TIMEOUT);
         }
         return found.stream().map(process -> Long.toString(process.pid())).toList();
     }

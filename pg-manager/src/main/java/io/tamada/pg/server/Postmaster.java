@@ -46,17 +46,17 @@ public final class Postmaster {
 
     /// The tracked server. It is kept while any of its processes is alive, and afterwards while the
     /// path leads to another directory.
-    private volatile @Nullable ServerRecord held;
+    private volatile @Nullable ServerRecord tracked;
 
     /// The last valid PID file of the tracked server; null before the first.
     private volatile @Nullable PostmasterFile lastFile;
 
     /// The postmaster that the agent has last asked to exit.
-    private volatile @Nullable OsProcess leaving;
+    private volatile @Nullable OsProcess stopRequestedFor;
 
     private volatile @Nullable String fault;
     private @Nullable OsProcess launched;
-    private boolean recalled;
+    private boolean recordWasRead;
     private boolean recordFailed;
 
     /// Starts a server process.
@@ -89,11 +89,11 @@ public final class Postmaster {
     /// Returns the tracked postmaster, or else the one in the PID file; null if there is none.
     public synchronized @Nullable Running find() {
         addProgram();
-        if (!recalled) {
-            recalled = true;
-            held = ServerRecord.recall(root, programs);
+        if (!recordWasRead) {
+            recordWasRead = true;
+            tracked = ServerRecord.readOrSearch(root, programs);
         }
-        ServerRecord record = held;
+        ServerRecord record = tracked;
         if (record != null && record.server().postmaster().isAlive()) {
             return observe(record.server());
         }
@@ -111,7 +111,7 @@ public final class Postmaster {
             return running;
         }
         List<OsProcess> candidates = OsProcess.named(programs);
-        ServerIdentity displaced = ServerIdentity.displacedFrom(root, candidates);
+        ServerIdentity displaced = ServerIdentity.findDetached(root, candidates);
         if (displaced != null) {
             return observe(displaced);
         }
@@ -128,7 +128,7 @@ public final class Postmaster {
     /// Returns the postmaster; null if none is running. A tracked one is returned without disk
     /// access.
     public @Nullable OsProcess process() {
-        ServerRecord record = held;
+        ServerRecord record = tracked;
         if (record != null && record.server().postmaster().isAlive()) {
             return record.server().postmaster();
         }
@@ -151,14 +151,14 @@ public final class Postmaster {
     /// Returns the PID file with the server's address. It is never that of another server.
     public @Nullable PostmasterFile file() {
         PostmasterFile file = PostmasterFile.read(root);
-        ServerRecord record = held;
+        ServerRecord record = tracked;
         return record == null || names(file, record.server().postmaster()) ? file : lastFile;
     }
 
     /// Starts to track a postmaster. If the path has stopped leading to the tracked server, another
     /// is adopted only if someone started it on this path. Any other belongs to another cluster.
     private @Nullable Running adopt(@Nullable OsProcess process) {
-        ServerRecord earlier = held;
+        ServerRecord earlier = tracked;
         if (process == null
                 || (earlier != null
                         && earlier.detached()
@@ -172,7 +172,7 @@ public final class Postmaster {
 
     private Running observe(ServerIdentity known) {
         ServerIdentity server = known.isAt(root) ? known : known.followedTo(root);
-        hold(new ServerRecord(Objects.requireNonNullElse(server, known), server == null));
+        track(new ServerRecord(Objects.requireNonNullElse(server, known), server == null));
         Running running =
                 server != null
                         ? withFile(server.postmaster())
@@ -242,11 +242,11 @@ public final class Postmaster {
         boolean wasRunning =
                 orphans
                         || record.detached()
-                        || server.postmaster().equals(leaving)
+                        || server.postmaster().equals(stopRequestedFor)
                         // The lease guard has stopped it.
                         || new ServerRecord(server, true).equals(ServerRecord.read(recordFile));
         boolean detached = wasRunning && !server.isAt(root);
-        hold(orphans || detached ? new ServerRecord(server, detached) : null);
+        track(orphans || detached ? new ServerRecord(server, detached) : null);
         fault =
                 detached
                         ? "data directory "
@@ -263,7 +263,7 @@ public final class Postmaster {
     ///
     /// @return nothing on success, otherwise the reason
     public synchronized Optional<Finding> acceptDirectory() {
-        ServerRecord record = find() == null ? held : null;
+        ServerRecord record = find() == null ? tracked : null;
         if (record == null || !record.detached()) {
             return Optional.empty();
         }
@@ -275,19 +275,19 @@ public final class Postmaster {
                                     + ": stop it before replacing its data",
                             ""));
         }
-        hold(null);
+        track(null);
         fault = null;
         return Optional.empty();
     }
 
-    private void hold(@Nullable ServerRecord next) {
-        ServerRecord before = held;
+    private void track(@Nullable ServerRecord next) {
+        ServerRecord before = tracked;
         if (before == null
                 || next == null
                 || !before.server().postmaster().equals(next.server().postmaster())) {
             lastFile = null;
         }
-        held = next;
+        tracked = next;
         try {
             if (next == null) {
                 ServerRecord.forget(root);
@@ -380,7 +380,7 @@ public final class Postmaster {
         if (process != null) {
             ServerIdentity server = ServerIdentity.of(process, root);
             server = server != null ? server : ServerIdentity.of(process, process.directory());
-            hold(server == null ? null : new ServerRecord(server, false));
+            track(server == null ? null : new ServerRecord(server, false));
         }
         return process;
     }
@@ -393,16 +393,16 @@ public final class Postmaster {
     /// Asks a postmaster to shut down.
     public void shutDown(OsProcess process, Signal signal) {
         if (process.isAlive()) {
-            leaving = process;
+            stopRequestedFor = process;
             process.signal(signal);
         }
     }
 
     /// Returns the processes of the tracked server, and all other server processes in its
     /// directory.
-    synchronized Set<OsProcess> family() {
+    synchronized Set<OsProcess> serverProcesses() {
         var _ = find();
-        ServerRecord record = held;
+        ServerRecord record = tracked;
         Set<OsProcess> all = new HashSet<>();
         if (record != null) {
             all.addAll(record.server().processes(programs));
@@ -415,25 +415,25 @@ public final class Postmaster {
 
     /// Whether children of a dead postmaster are left, which could still acknowledge a commit.
     public boolean hasOrphans() {
-        return family().stream().anyMatch(process -> ServerIdentity.isOrphan(process, programs));
+        return serverProcesses().stream().anyMatch(process -> ServerIdentity.isOrphan(process, programs));
     }
 
     /// Kills what is left of the server, unless a postmaster is running.
     ///
     /// @return true if nothing is left
     public boolean killOrphans() {
-        return killAll(this::remains);
+        return killAll(this::leftoverProcesses);
     }
 
-    private synchronized Set<OsProcess> remains() {
-        return search() != null ? Set.of() : family();
+    private synchronized Set<OsProcess> leftoverProcesses() {
+        return search() != null ? Set.of() : serverProcesses();
     }
 
     /// Waits for the processes that exit just after their postmaster, and kills any others.
     ///
     /// @return true if none is left
     public boolean awaitEnd(Duration atMost) {
-        Set<OsProcess> left = remains();
+        Set<OsProcess> left = leftoverProcesses();
         if (left.isEmpty()) {
             return true;
         }
@@ -451,11 +451,11 @@ public final class Postmaster {
     ///
     /// @return true if it is certain that no process of the server is running
     public boolean fence(Duration timeout) {
-        return endHeld(timeout) && (search() == null || endHeld(timeout)) && killAll(this::family);
+        return stopTracked(timeout) && (search() == null || stopTracked(timeout)) && killAll(this::serverProcesses);
     }
 
-    private boolean endHeld(Duration timeout) {
-        ServerRecord record = held;
+    private boolean stopTracked(Duration timeout) {
+        ServerRecord record = tracked;
         if (record == null) {
             return true;
         }

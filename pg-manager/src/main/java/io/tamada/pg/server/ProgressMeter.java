@@ -15,36 +15,36 @@ public final class ProgressMeter {
 
     private final TimeSource time;
     private final Supplier<List<OsProcess>> processes;
-    private final BiPredicate<Activity, Activity> progressed;
-    private Activity last;
+    private final BiPredicate<ProcessActivity, ProcessActivity> progressed;
+    private ProcessActivity last;
     private long progressNanos;
 
     private ProgressMeter(
             TimeSource time,
             Supplier<List<OsProcess>> processes,
-            BiPredicate<Activity, Activity> progressed) {
+            BiPredicate<ProcessActivity, ProcessActivity> progressed) {
         this.time = time;
         this.processes = processes;
         this.progressed = progressed;
         progressNanos = time.nanos();
-        last = new Activity(List.of(), progressNanos);
+        last = new ProcessActivity(List.of(), progressNanos);
     }
 
     /// Counts CPU or disk use as progress.
     public static ProgressMeter ofWork(TimeSource time, Supplier<List<OsProcess>> processes) {
-        return new ProgressMeter(time, processes, Activity::workedSince);
+        return new ProgressMeter(time, processes, ProcessActivity::workedSince);
     }
 
     /// Counts only disk use as progress, because a process that blocks a shutdown may be spinning.
     public static ProgressMeter ofDisk(TimeSource time, Supplier<List<OsProcess>> processes) {
-        return new ProgressMeter(time, processes, Activity::usedDiskSince);
+        return new ProgressMeter(time, processes, ProcessActivity::usedDiskSince);
     }
 
     /// Returns how long there has been no progress, as of the last sample.
     public synchronized Duration stalled() {
         long now = time.nanos();
         if (now - last.atNanos() >= INTERVAL_NANOS) {
-            Activity sample = new Activity(processes.get(), now);
+            ProcessActivity sample = new ProcessActivity(processes.get(), now);
             if (progressed.test(sample, last)) {
                 progressNanos = now;
             }

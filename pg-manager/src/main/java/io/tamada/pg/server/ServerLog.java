@@ -68,7 +68,7 @@ public final class ServerLog {
 
     /// Keeps the log from filling the disk while the server runs. Copies the most recent part to a
     /// second file and truncates the log. Lines written in between are lost.
-    public static void bound(Path file) {
+    public static void limitSize(Path file) {
         try {
             if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
                     || Files.size(file) <= ROTATE_BYTES) {
@@ -109,7 +109,7 @@ public final class ServerLog {
 
     /// Returns the lines since the log was opened that explain why the server exited; empty if
     /// there are none.
-    public String complaint() {
+    public String exitErrors() {
         List<String> lines = ServerMessages.in(tail());
         List<String> serious =
                 lines.stream()

@@ -22,7 +22,7 @@ public final class ServerProcesses {
     private static final Pattern CHECKPOINTER = auxiliary("checkpointer");
     private static final Pattern ARCHIVER = auxiliary("archiver");
     private static final Pattern RECEIVER = auxiliary("wal ?receiver");
-    private static final Pattern BYSTANDER = auxiliary("logger|syslogger|archiver|stats collector");
+    private static final Pattern NOT_AWAITED_BY_SHUTDOWN = auxiliary("logger|syslogger|archiver|stats collector");
     private static final Pattern SENDER = Pattern.compile(": wal ?sender (?!.*: )");
 
     /// Matches the word after the client address in a backend's title, which may be empty.
@@ -79,7 +79,7 @@ public final class ServerProcesses {
 
     /// Whether there is a WAL receiver that is not writing WAL.
     public static boolean hasIdleReceiver(Postmaster postmaster) {
-        return matching(postmaster, RECEIVER).stream().anyMatch(OpenWal::hasNone);
+        return matching(postmaster, RECEIVER).stream().anyMatch(OpenWal::hasNoOpenSegment);
     }
 
     public static List<OsProcess> senders(Postmaster postmaster) {
@@ -107,12 +107,12 @@ public final class ServerProcesses {
     /// before its session begins.
     public static boolean isLoginWaiting(OsProcess process) {
         String state = clientState(process);
-        return "".equals(state) || "authentication".equals(state) || isLoginLockedOut(process);
+        return "".equals(state) || "authentication".equals(state) || isLoginWaitingForLock(process);
     }
 
     /// Whether this is known to be the backend of a client that waits for a lock before its session
     /// begins.
-    public static boolean isLoginLockedOut(OsProcess process) {
+    public static boolean isLoginWaitingForLock(OsProcess process) {
         String state = clientState(process);
         return ("authentication".equals(state) || "startup".equals(state))
                 && process.title().endsWith(" waiting");
@@ -125,7 +125,7 @@ public final class ServerProcesses {
         return running == null
                 ? List.of()
                 : running.process().children().stream()
-                        .filter(child -> !BYSTANDER.matcher(child.title()).find())
+                        .filter(child -> !NOT_AWAITED_BY_SHUTDOWN.matcher(child.title()).find())
                         .toList();
     }
 

@@ -59,7 +59,7 @@ public final class ServerRole {
         state.updateAndGet(s -> new State(s.role(), source, s.wasPrimary()));
     }
 
-    public void followsNobody() {
+    public void clearSource() {
         state.updateAndGet(s -> new State(s.role(), null, s.wasPrimary()));
     }
 
@@ -76,12 +76,12 @@ public final class ServerRole {
     }
 
     /// Called when a promotion was requested, or the server was seen out of recovery.
-    public void mayAcceptWrites() {
+    public void recordPossibleWrites() {
         state.updateAndGet(s -> new State(s.role(), s.source(), true));
     }
 
     /// Called when the server was seen in recovery, or its data was replaced by that of a standby.
-    public void hasStandbyData() {
+    public void recordStandbyData() {
         state.updateAndGet(s -> new State(s.role(), s.source(), false));
     }
 

@@ -1,7 +1,7 @@
 package io.tamada.pg.server;
 
 import io.tamada.pg.format.PostmasterFile;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
@@ -13,7 +13,7 @@ public final class ServerStatus {
 
     /// Returns the status in the PID file: `starting`, `stopping`, `ready` or `standby`. Before
     /// PostgreSQL 10 the file has no status, so the server is queried.
-    public static String of(PostmasterFile file, PgVersion version, KeptSession sql) {
+    public static String of(PostmasterFile file, PgVersion version, PersistentSession sql) {
         if (!file.status().isEmpty() || !version.isKnown() || version.atLeast(100_000)) {
             return file.status();
         }

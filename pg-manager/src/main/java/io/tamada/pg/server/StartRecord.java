@@ -75,7 +75,7 @@ public record StartRecord(ServerConfig started, @Nullable Fallback fallback) {
     }
 
     /// Whether another member's server was the last to run on this data, as in a disk snapshot.
-    public static boolean isOfAnother(DataDirectory data, MemberName name) {
+    public static boolean belongsToAnotherMember(DataDirectory data, MemberName name) {
         try {
             return Json.parseObject(InputReader.stored(SideFile.START_RECORD.of(data.root())))
                                     .get("member")

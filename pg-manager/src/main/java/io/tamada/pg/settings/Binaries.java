@@ -21,20 +21,20 @@ import org.jspecify.annotations.Nullable;
 public final class Binaries {
 
     /// The timeout for a PostgreSQL program that should exit at once.
-    public static final Duration QUICK = Duration.ofSeconds(10);
+    public static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
 
     /// The last result of `postgres --version`. It is static, because each configuration change,
     /// trial and rehearsal has its own settings, and so its own instance.
-    private static volatile @Nullable Answer lastAnswer;
+    private static volatile @Nullable ExecutableVersion lastReported;
 
     private final Supplier<ServerSettings> settings;
-    private volatile @Nullable Known known;
+    private volatile @Nullable CachedVersion cached;
 
     /// A version that is cached until the settings are replaced.
-    private record Known(ServerSettings settings, PgVersion version) {}
+    private record CachedVersion(ServerSettings settings, PgVersion version) {}
 
     /// The version that an executable has reported, with the attributes that identify that file.
-    private record Answer(Map<String, Object> file, PgVersion version) {}
+    private record ExecutableVersion(Map<String, Object> file, PgVersion version) {}
 
     /// @param settings returns the current settings
     public Binaries(Supplier<ServerSettings> settings) {
@@ -94,15 +94,15 @@ public final class Binaries {
     /// The version of `postgres`; unknown when it cannot be run.
     public PgVersion version(CommandRunner runner) throws InterruptedException {
         ServerSettings current = settings.get();
-        Known last = known;
+        CachedVersion last = cached;
         if (last != null && last.settings().equals(current)) {
             return last.version();
         }
-        Answer earlier = lastAnswer;
+        ExecutableVersion earlier = lastReported;
         if (earlier == null || !earlier.file().equals(serverFile())) {
             return versionNow(runner);
         }
-        known = new Known(current, earlier.version());
+        cached = new CachedVersion(current, earlier.version());
         return earlier.version();
     }
 
@@ -110,12 +110,12 @@ public final class Binaries {
     public PgVersion versionNow(CommandRunner runner) throws InterruptedException {
         ServerSettings current = settings.get();
         Map<String, Object> file = serverFile();
-        CommandResult result = runner.run(Command.of(path("postgres"), "--version"), QUICK);
+        CommandResult result = runner.run(Command.of(path("postgres"), "--version"), SHORT_TIMEOUT);
         PgVersion found = result.succeeded() ? PgVersion.parse(result.out()) : PgVersion.UNKNOWN;
         if (found.isKnown()) {
-            known = new Known(current, found);
+            cached = new CachedVersion(current, found);
         }
-        lastAnswer = found.isKnown() && file != null ? new Answer(file, found) : null;
+        lastReported = found.isKnown() && file != null ? new ExecutableVersion(file, found) : null;
         return found;
     }
 

@@ -36,15 +36,15 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
     /// @param synchronousNames the value ordered by the policy; null if the user's value applies
     /// @param control the control file values by label, for a server in recovery; null for a
     ///   primary
-    public record Circumstances(
+    public record RuntimeInputs(
             PgVersion version,
             MemberRole role,
             @Nullable String synchronousNames,
             boolean feedbackNeeded,
             @Nullable Map<String, String> control) {}
 
-    public static Parameters of(ServerSettings settings, Circumstances now) {
-        return configured(settings, now.version(), now.role()).under(now);
+    public static Parameters of(ServerSettings settings, RuntimeInputs now) {
+        return configured(settings, now.version(), now.role()).withRuntimeInputs(now);
     }
 
     /// Returns the values that follow from the settings alone.
@@ -73,7 +73,7 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
                 .removeIf(name ->
                         RecoverySettings.NAMES.contains(name.toLowerCase(java.util.Locale.ROOT)));
         convertWalKeep(p, version);
-        control(p, settings, version, problems);
+        enforceControlledParameters(p, settings, version, problems);
         // The server would resolve relative paths against its initial working directory.
         for (String file : List.of("hba_file", "ident_file", "hosts_file")) {
             p.computeIfPresent(file, (_, path) -> settings.configDir.resolve(path).toString());
@@ -82,7 +82,7 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
     }
 
     /// Adds what the policy has ordered and what the control file requires.
-    public Parameters under(Circumstances now) {
+    public Parameters withRuntimeInputs(RuntimeInputs now) {
         Map<String, String> p = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         p.putAll(values);
         if (now.synchronousNames() != null) {
@@ -93,7 +93,7 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
             p.put("hot_standby_feedback", "on");
         }
         PendingRestart raised =
-                now.control() == null ? PendingRestart.NONE : raise(p, now.control());
+                now.control() == null ? PendingRestart.NONE : raiseToControlFileLimits(p, now.control());
         return new Parameters(p, raised, problems);
     }
 
@@ -117,7 +117,7 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
         return result;
     }
 
-    private static void control(
+    private static void enforceControlledParameters(
             Map<String, String> p,
             ServerSettings settings,
             PgVersion version,
@@ -165,7 +165,7 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
         return controlled == ControlledParameter.MAX_LOCKS_PER_TRANSACTION
                         && version.atLeast(PostgresVersions.HALVED_LOCKS * 10_000)
                 ? "128"
-                : controlled.fallback;
+                : controlled.defaultValue;
     }
 
     /// Converts between `wal_keep_segments` and its successor `wal_keep_size`, so that either works
@@ -187,7 +187,7 @@ public record Parameters(Map<String, String> values, PendingRestart raised, List
 
     /// A standby cannot start with lower limits than its primary had, so higher values from the
     /// control file are kept for now.
-    private static PendingRestart raise(Map<String, String> p, Map<String, String> control) {
+    private static PendingRestart raiseToControlFileLimits(Map<String, String> p, Map<String, String> control) {
         Map<String, PendingRestart.Change> changes = new TreeMap<>();
         ControlledParameter.IN_CONTROL_FILE.forEach((name, controlled) -> {
             OptionalLong had = Values.integer(control.get(name));

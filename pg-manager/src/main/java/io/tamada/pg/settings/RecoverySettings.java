@@ -67,7 +67,7 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
             Upstream upstream,
             boolean leading) {
         Map<String, String> p = new TreeMap<>();
-        named(configured(settings, leading), version)
+        withNamesOfVersion(configured(settings, leading), version)
                 .forEach((name, value) -> {
                     if (!name.startsWith("recovery_target") && !name.equals("standby_mode")) {
                         p.put(name, value);
@@ -156,15 +156,15 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
     /// Returns what the user has set for a standby or a standby leader, in any section.
     private static Map<String, String> configured(ServerSettings settings, boolean leading) {
         Map<String, String> all = new TreeMap<>(settings.recoveryConf);
-        all.putAll(among(settings.parameters.base()));
+        all.putAll(recoveryParametersIn(settings.parameters.base()));
         all.putAll(
-                among(
+                recoveryParametersIn(
                         settings.parameters.variant(
                                 leading ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA)));
         return all;
     }
 
-    private static Map<String, String> among(@Nullable Map<String, String> parameters) {
+    private static Map<String, String> recoveryParametersIn(@Nullable Map<String, String> parameters) {
         Map<String, String> found = new TreeMap<>();
         if (parameters != null) {
             parameters.forEach((name, value) -> found.put(name.toLowerCase(Locale.ROOT), value));
@@ -177,14 +177,14 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
     public static List<String> problems(ServerSettings settings, ClusterSettings cluster) {
         Map<String, String> delays = new TreeMap<>();
         putIfPresent(delays, "postgresql.recovery_conf", settings.recoveryConf.get(DELAY));
-        putIfPresent(delays, "postgresql.parameters", among(settings.parameters.base()).get(DELAY));
+        putIfPresent(delays, "postgresql.parameters", recoveryParametersIn(settings.parameters.base()).get(DELAY));
         settings.parameters
                 .byRole()
                 .forEach((role, variant) ->
                         putIfPresent(
                                 delays,
                                 "postgresql.parameters_" + role,
-                                among(variant).get(DELAY)));
+                                recoveryParametersIn(variant).get(DELAY)));
         StandbyCluster remote = cluster.standbyCluster();
         if (remote != null) {
             putIfPresent(delays, "standby_cluster", remote.recoveryMinApplyDelay());
@@ -209,11 +209,11 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
     /// Returns the settings for a point-in-time recovery.
     public static RecoverySettings pointInTime(
             Map<String, String> recoveryConf, PgVersion version) {
-        return new RecoverySettings(named(recoveryConf, version), "");
+        return new RecoverySettings(withNamesOfVersion(recoveryConf, version), "");
     }
 
     /// Whether the recovery ends in a promotion, without pausing for read-only queries.
-    public boolean endsByItself() {
+    public boolean promotesAutomatically() {
         boolean target =
                 Stream.of("", "_name", "_time", "_xid", "_lsn")
                         .anyMatch(kind ->
@@ -223,7 +223,7 @@ public record RecoverySettings(Map<String, String> parameters, String passfile) 
 
     /// Translates the settings to the names that this version uses. Unknown settings are dropped,
     /// because they would prevent startup.
-    private static Map<String, String> named(Map<String, String> given, PgVersion version) {
+    private static Map<String, String> withNamesOfVersion(Map<String, String> given, PgVersion version) {
         Map<String, String> result = new TreeMap<>();
         given.forEach((name, value) -> {
             switch (name) {

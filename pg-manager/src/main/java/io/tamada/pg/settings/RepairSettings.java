@@ -35,7 +35,7 @@ public record RepairSettings(
         }
         Path directory = Path.of(given);
         if (!directory.isAbsolute() || directory.startsWith(dataDir)) {
-            throw tree.wrong(
+            throw tree.invalidValue(
                     "keep_diverged_wal", given, "an absolute path outside the data directory");
         }
         return directory;

@@ -38,7 +38,7 @@ public record RoleVariants<T>(@Nullable T base, Map<String, T> byRole) {
     }
 
     /// Returns the role-specific value if there is one, otherwise the base value.
-    public @Nullable T replacing(MemberRole role) {
+    public @Nullable T forRole(MemberRole role) {
         T variant = variant(role);
         return variant != null ? variant : base;
     }

@@ -42,7 +42,7 @@ public record ServerConfig(
     /// The parameters that are never held back. The member publishes its address and port, so a
     /// server with the previous ones would be unreachable. For the other parameters, the files may
     /// have values that the agent chose rather than the user.
-    private static final Set<String> NEVER_HELD =
+    private static final Set<String> NEVER_HELD_BACK =
             Set.of(
                     "listen_addresses",
                     "port",
@@ -69,9 +69,9 @@ public record ServerConfig(
             Parameters parameters, ServerSettings settings, PgVersion version, MemberRole role) {
         return new ServerConfig(
                 parameters.values(),
-                settings.hba.replacing(role),
-                settings.ident.replacing(role),
-                hasHostsFile(version) ? settings.hosts.replacing(role) : null,
+                settings.hba.forRole(role),
+                settings.ident.forRole(role),
+                hasHostsFile(version) ? settings.hosts.forRole(role) : null,
                 settings.customConf);
     }
 
@@ -81,7 +81,7 @@ public record ServerConfig(
         parameters.keySet().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
         other.parameters.keySet().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
         names.removeIf(name ->
-                NEVER_HELD.contains(name) || Objects.equals(value(name), other.value(name)));
+                NEVER_HELD_BACK.contains(name) || Objects.equals(value(name), other.value(name)));
         return names;
     }
 

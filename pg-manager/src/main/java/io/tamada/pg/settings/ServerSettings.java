@@ -93,7 +93,7 @@ public final class ServerSettings {
         this.name = name;
         String data = tree.text("data_dir");
         if (data == null || data.isBlank()) {
-            throw tree.wrong("data_dir", data, "the path of a data directory");
+            throw tree.invalidValue("data_dir", data, "the path of a data directory");
         }
         dataDir = Path.of(data).toAbsolutePath().normalize();
         configDir =
@@ -185,7 +185,7 @@ public final class ServerSettings {
 
     /// Merges these settings into a dynamic `postgresql` section. Parameters that must be equal on
     /// all members keep their current value if that section does not set them.
-    public ServerSettings over(ConfigDocument dynamic) {
+    public ServerSettings mergedWith(ConfigDocument dynamic) {
         ConfigDocument fallback =
                 ConfigDocument.of(Map.of("parameters", given.section("parameters").root()));
         ConfigDocument shared = fallback.patched(ConfigDocument.of(entries(dynamic)));
@@ -282,7 +282,7 @@ public final class ServerSettings {
     }
 
     /// Whether at least one replica creation method works without a running source server.
-    public boolean cloneWithoutLeader() {
+    public boolean canCloneWithoutLeader() {
         return replicaMethods.stream()
                 .anyMatch(m -> m instanceof ReplicaMethod.CustomMethod custom && custom.noLeader());
     }

@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 /// A configuration section and its path, for errors that name the setting and the expected value.
 public final class SettingsTree {
 
-    private final String place;
+    private final String path;
     private final ConfigDocument document;
 
-    public SettingsTree(String place, ConfigDocument document) {
-        this.place = place;
+    public SettingsTree(String path, ConfigDocument document) {
+        this.path = path;
         this.document = document;
     }
 
-    public IllegalArgumentException wrong(String key, @Nullable Object value, String expected) {
+    public IllegalArgumentException invalidValue(String key, @Nullable Object value, String expected) {
         return new IllegalArgumentException(
-                place + "." + key + ": '" + value + "' is not " + expected);
+                path + "." + key + ": '" + value + "' is not " + expected);
     }
 
     public boolean has(String key) {
@@ -38,7 +38,7 @@ public final class SettingsTree {
             return null;
         }
         if (value instanceof Map || value instanceof List) {
-            throw wrong(key, value, "a single value");
+            throw invalidValue(key, value, "a single value");
         }
         return value.toString();
     }
@@ -56,7 +56,7 @@ public final class SettingsTree {
             try {
                 ShellWords.split(value);
             } catch (IllegalArgumentException e) {
-                throw wrong(key, value, "a valid command line: unterminated quote");
+                throw invalidValue(key, value, "a valid command line: unterminated quote");
             }
         }
         return value;
@@ -66,7 +66,7 @@ public final class SettingsTree {
         Object value = document.at(key);
         return value == null
                 ? fallback
-                : Values.bool(value).orElseThrow(() -> wrong(key, value, "true or false"));
+                : Values.bool(value).orElseThrow(() -> invalidValue(key, value, "true or false"));
     }
 
     public boolean flag(Key.Flag key) {
@@ -84,7 +84,7 @@ public final class SettingsTree {
         }
         OptionalLong number = Values.seconds(value);
         if (number.isEmpty() || !key.allows(number.getAsLong())) {
-            throw wrong(key.leaf(), value, "a number from " + key.min() + " to " + key.max());
+            throw invalidValue(key.leaf(), value, "a number from " + key.min() + " to " + key.max());
         }
         return number.getAsLong();
     }
@@ -92,9 +92,9 @@ public final class SettingsTree {
     public SettingsTree section(String key) {
         Object value = document.at(key);
         if (value != null && !(value instanceof Map)) {
-            throw wrong(key, value, "a mapping");
+            throw invalidValue(key, value, "a mapping");
         }
-        return new SettingsTree(place + "." + key, document.section(key));
+        return new SettingsTree(path + "." + key, document.section(key));
     }
 
     public Map<String, @Nullable Object> entries() {
@@ -108,7 +108,7 @@ public final class SettingsTree {
                 .entries()
                 .forEach((name, value) -> {
                     if (value instanceof Map || value instanceof List) {
-                        throw wrong(key + "." + name, value, "a single value");
+                        throw invalidValue(key + "." + name, value, "a single value");
                     }
                     if (value != null) {
                         result.put(name, asPostgres(value));
@@ -145,7 +145,7 @@ public final class SettingsTree {
             case null -> null;
             case List<?> list -> list.stream().map(String::valueOf).toList();
             case String block -> block.lines().toList();
-            default -> throw wrong(key, value, "a list of lines");
+            default -> throw invalidValue(key, value, "a list of lines");
         };
     }
 
@@ -170,7 +170,7 @@ public final class SettingsTree {
                     }
                 }
             }
-            case Object other -> throw wrong(key, other, "a list of options or a mapping");
+            case Object other -> throw invalidValue(key, other, "a list of options or a mapping");
         }
         return new ProgramOptions(result);
     }
@@ -219,7 +219,7 @@ public final class SettingsTree {
                 }
                 yield result;
             }
-            default -> throw wrong(key, value, "a list of names");
+            default -> throw invalidValue(key, value, "a list of names");
         };
     }
 }

@@ -84,11 +84,11 @@ public final class LoginRehearsal {
     }
 
     /// Logs in as the agent does to its own server.
-    public Connection superuser(ServerAddress address) throws SQLException {
+    public Connection connectAsSuperuser(ServerAddress address) throws SQLException {
         return Sql.open(superuserAt(address));
     }
 
-    /// Whether `psql` can log in as the superuser, after [#superuser] has failed with the given error.
+    /// Whether `psql` can log in as the superuser, after [#connectAsSuperuser] has failed with the given error.
     public boolean libpqAdmitsSuperuser(ServerAddress address, SQLException failure) {
         if (Sql.isTimeout(failure)
                 || (Sql.isPasswordRefused(failure) && settings.superuser.password() != null)) {
@@ -111,7 +111,7 @@ public final class LoginRehearsal {
     }
 
     /// Logs in as a standby does.
-    public void replicate(ServerAddress address) throws SQLException {
+    public void tryReplicationLogin(ServerAddress address) throws SQLException {
         var _ =
                 attempt(
                         logins.replication(address).withTimeout(TIMEOUT),
@@ -121,7 +121,7 @@ public final class LoginRehearsal {
     /// Logs in as a standby does, and checks that the expected server has responded.
     ///
     /// @return how the server differs; null if it may be the expected one
-    public @Nullable String replicate(ExpectedServer server) throws SQLException {
+    public @Nullable String tryReplicationLogin(ExpectedServer server) throws SQLException {
         if (settings.replication.password() != null && !Pgpass.isWritable(settings.pgpass)) {
             throw new SQLException("postgresql.pgpass: cannot write " + settings.pgpass, NO_LOGIN);
         }
@@ -131,7 +131,7 @@ public final class LoginRehearsal {
     /// Logs in as `pg_rewind` does.
     ///
     /// @return how the server differs; null if it may be the expected one
-    public @Nullable String rewind(ExpectedServer server) throws SQLException {
+    public @Nullable String tryRewindLogin(ExpectedServer server) throws SQLException {
         Optional<Finding> missing = binaries.missing("pg_rewind");
         if (missing.isPresent()) {
             throw new SQLException(missing.get().text(), NO_LOGIN);

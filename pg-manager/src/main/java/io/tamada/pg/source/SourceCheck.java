@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// in only for `pg_rewind` and to copy logical slots.
 public final class SourceCheck {
 
-    private static final String ON_ONE_TIMELINE =
+    private static final String CHECKPOINT_ON_CURRENT_TIMELINE =
             "SELECT timeline_id = ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int"
                     + " FROM pg_control_checkpoint()";
 
@@ -45,7 +45,7 @@ public final class SourceCheck {
     /// Checks that the server from which a task copies belongs to this cluster.
     ///
     /// @return a finding only if a server of another cluster has answered
-    public Optional<Finding> stranger(PostgresTask task, @Nullable SystemId cluster) {
+    public Optional<Finding> checkSameCluster(PostgresTask task, @Nullable SystemId cluster) {
         Upstream source =
                 switch (task) {
                     case PostgresTask.Clone(Upstream from, _) -> from;
@@ -152,7 +152,7 @@ public final class SourceCheck {
     /// use the wrong divergence point. Runs a checkpoint if the role is allowed to.
     ///
     /// @return nothing if the source is ready, otherwise the reason
-    public Optional<Finding> notCheckpointed(ServerAddress address)
+    public Optional<Finding> ensureCheckpointed(ServerAddress address)
             throws SQLException, InterruptedException {
         try (RemoteSession connection = logins.openForRepair(logins.asRewind(address))) {
             if (!"f".equals(connection.one("SELECT pg_is_in_recovery()"))) {
@@ -160,7 +160,7 @@ public final class SourceCheck {
                         ServerAlarms.REWIND_FAILED.finding(
                                 "the source " + address.urlForm() + " is in recovery", ""));
             }
-            if ("t".equals(connection.one(ON_ONE_TIMELINE))) {
+            if ("t".equals(connection.one(CHECKPOINT_ON_CURRENT_TIMELINE))) {
                 return Optional.empty();
             }
             boolean superuser =
@@ -182,12 +182,12 @@ public final class SourceCheck {
 
     /// Runs a checkpoint in a second session with a longer timeout. That session uses the driver or libpq, as the given
     /// one does.
-    private boolean checkpoint(ServerAddress address, RemoteSession like)
+    private boolean checkpoint(ServerAddress address, RemoteSession existing)
             throws SQLException, InterruptedException {
         Duration timeout = Duration.ofMinutes(30);
         Sql.Target target = logins.asRewind(address).forRepair();
-        if (like instanceof DriverSession) {
-            return Checkpoint.run(target, timeout, () -> !responds(like));
+        if (existing instanceof DriverSession) {
+            return Checkpoint.run(target, timeout, () -> !responds(existing));
         }
         try (RemoteSession session = logins.openWithLibpq(target.withTimeout(timeout))) {
             session.rows("CHECKPOINT");

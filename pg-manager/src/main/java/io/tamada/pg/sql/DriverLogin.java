@@ -29,7 +29,7 @@ public final class DriverLogin {
             login.putIfAbsent("password", password);
         }
         TcpSocketFactory.useFor(login);
-        return ZoneAliases.untilAccepted(() -> open(url, login));
+        return ZoneAliases.connectWithAcceptedZone(() -> open(url, login));
     }
 
     private static Connection open(String url, Properties login) throws SQLException {

@@ -5,7 +5,7 @@ import java.util.Set;
 /// Selects the address for local connections to the server.
 public final class LocalAddress {
 
-    private static final Set<String> EVERYWHERE =
+    private static final Set<String> INCLUDING_LOCALHOST =
             Set.of("*", "localhost", "0.0.0.0", "127.0.0.1", "::", "");
 
     private LocalAddress() {}
@@ -15,7 +15,7 @@ public final class LocalAddress {
         String first = "";
         for (String part : listenAddresses.split(",", -1)) {
             String host = part.strip();
-            if (EVERYWHERE.contains(host)) {
+            if (INCLUDING_LOCALHOST.contains(host)) {
                 return "localhost";
             }
             first = first.isEmpty() ? host : first;

@@ -23,7 +23,7 @@ public record PasswordRefusal(Object circumstances, SQLException error, @Nullabl
                 circumstances, error, byDirectory ? Deadline.after(time, DIRECTORY_RETRY) : null);
     }
 
-    public boolean stands(@Nullable Object now) {
+    public boolean stillApplies(@Nullable Object now) {
         return circumstances.equals(now) && (retry == null || !retry.hasPassed());
     }
 }

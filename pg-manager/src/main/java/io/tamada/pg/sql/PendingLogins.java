@@ -46,9 +46,9 @@ final class PendingLogins {
     /// succeeded.
     private final Map<Kind, List<CompletableFuture<Connection>>> overdue = new HashMap<>();
 
-    /// @param beside how many earlier logins of the same kind may still be open without delaying
+    /// @param toleratedPending how many earlier logins of the same kind may still be open without delaying
     ///   this one
-    Connection open(Sql.Target target, Duration timeout, int beside, Login login)
+    Connection open(Sql.Target target, Duration timeout, int toleratedPending, Login login)
             throws SQLException {
         Kind kind =
                 new Kind(
@@ -64,7 +64,7 @@ final class PendingLogins {
                     earlier.stream()
                             .filter(other -> !other.isDone())
                             .toArray(CompletableFuture<?>[]::new);
-            if (open.length > beside) {
+            if (open.length > toleratedPending) {
                 CompletableFuture.anyOf(open)
                         .handle((_, _) -> true)
                         .get(timeout.toNanos(), TimeUnit.NANOSECONDS);

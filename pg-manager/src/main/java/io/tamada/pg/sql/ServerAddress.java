@@ -20,7 +20,7 @@ public record ServerAddress(String host, String port) {
     /// Parses `host`, `host:port`, `[v6]:port` or `a,b:port`. As in Patroni, the port follows the
     /// last colon, so `::1:5432` is port 5432 of `::1`, unless what precedes that colon is not an
     /// address.
-    public static ServerAddress parse(String place, String text) {
+    public static ServerAddress parse(String setting, String text) {
 
         int colon = text.lastIndexOf(':');
         boolean hasPort = hasPort(text.substring(text.lastIndexOf(',') + 1).strip());
@@ -28,7 +28,7 @@ public record ServerAddress(String host, String port) {
         String port = hasPort ? text.substring(colon + 1) : Integer.toString(DEFAULT_PORT);
         if (host.isBlank() || !isPort(port)) {
             throw new IllegalArgumentException(
-                    place + ": '" + text + "' is not of the form HOST:PORT");
+                    setting + ": '" + text + "' is not of the form HOST:PORT");
         }
         return new ServerAddress(host.replace("[", "").replace("]", ""), port);
     }

@@ -25,7 +25,7 @@ public final class SessionOptions {
     /// Returns the options that keep a login trigger from blocking the session. Only a superuser
     /// may turn triggers off. Other roles get `synchronous_commit=local`, so that a trigger's
     /// writes do not wait for a standby.
-    public static String againstTriggers(int version, boolean superuser) {
+    public static String forLoginTriggers(int version, boolean superuser) {
         if (!superuser || version == 0) {
             return " -c synchronous_commit=local";
         }
@@ -42,7 +42,7 @@ public final class SessionOptions {
     ///
     /// @param version `server_version_num`; 0 if it is unknown
     public static String ofVersion(int version, boolean superuser) {
-        return againstTriggers(version, superuser)
+        return forLoginTriggers(version, superuser)
                 + (version >= 140_000 ? " -c idle_session_timeout=0" : "")
                 + (version >= 170_000 ? " -c transaction_timeout=0" : "");
     }

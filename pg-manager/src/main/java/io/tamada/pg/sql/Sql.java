@@ -59,7 +59,7 @@ public final class Sql {
             String applicationName,
             Replication replication,
             boolean readWriteOnly,
-            Duration answerTimeout,
+            Duration responseTimeout,
             Duration statementTimeout,
             String options,
             boolean isForRepair) {
@@ -73,7 +73,7 @@ public final class Sql {
                     applicationName,
                     replication,
                     readWriteOnly,
-                    answerTimeout,
+                    responseTimeout,
                     statementTimeout,
                     options,
                     true);
@@ -84,7 +84,7 @@ public final class Sql {
             return isForRepair ? ConnInfo.CONNECT_TIMEOUT : usual;
         }
 
-        public Target at(ServerAddress other) {
+        public Target withAddress(ServerAddress other) {
             return new Target(
                     other,
                     isLocal,
@@ -93,7 +93,7 @@ public final class Sql {
                     applicationName,
                     replication,
                     readWriteOnly,
-                    answerTimeout,
+                    responseTimeout,
                     statementTimeout,
                     options,
                     isForRepair);
@@ -108,13 +108,13 @@ public final class Sql {
                     applicationName,
                     value,
                     readWriteOnly,
-                    answerTimeout,
+                    responseTimeout,
                     statementTimeout,
                     options,
                     isForRepair);
         }
 
-        public Target into(String otherDatabase) {
+        public Target withDatabase(String otherDatabase) {
             return new Target(
                     address,
                     isLocal,
@@ -123,7 +123,7 @@ public final class Sql {
                     applicationName,
                     replication,
                     readWriteOnly,
-                    answerTimeout,
+                    responseTimeout,
                     statementTimeout,
                     options,
                     isForRepair);
@@ -155,7 +155,7 @@ public final class Sql {
                     applicationName,
                     replication,
                     address.host().contains(","),
-                    answerTimeout,
+                    responseTimeout,
                     statementTimeout,
                     options,
                     isForRepair);
@@ -189,13 +189,13 @@ public final class Sql {
         try {
             open(target, p, 1).close();
         } catch (SQLException e) {
-            if (isUnanswered(e) || isStarting(e) || isFull(e)) {
+            if (isUnanswered(e) || isStarting(e) || isTooManyConnections(e)) {
                 throw e;
             }
         }
     }
 
-    private static Connection open(Target target, Properties p, int beside) throws SQLException {
+    private static Connection open(Target target, Properties p, int toleratedPending) throws SQLException {
 
         p.setProperty("user", target.role().usernameOrSystemUser());
         if (target.role().password() != null) {
@@ -213,7 +213,7 @@ public final class Sql {
                         p.setProperty(driverName, value);
                     }
                 });
-        long seconds = Math.max(1, target.answerTimeout().plusMillis(999).toSeconds());
+        long seconds = Math.max(1, target.responseTimeout().plusMillis(999).toSeconds());
         long connectSeconds = Math.min(seconds, 5);
         p.setProperty("connectTimeout", Long.toString(connectSeconds));
         p.setProperty("loginTimeout", "0");
@@ -244,7 +244,7 @@ public final class Sql {
                 LOGINS.open(
                         target,
                         loginTimeout,
-                        beside,
+                        toleratedPending,
                         atMost -> {
                             p.setProperty("socketTimeout", Long.toString(atMost.toSeconds()));
                             return DriverLogin.connect(url(target, p), p);
@@ -313,7 +313,7 @@ public final class Sql {
 
     private static String forServer(Connection connection, String sql) throws SQLException {
         // The version is known from connection startup, so this needs no round trip.
-        return OldNames.in(connection.getMetaData().getDatabaseMajorVersion() * 10_000, sql);
+        return XlogNames.translate(connection.getMetaData().getDatabaseMajorVersion() * 10_000, sql);
     }
 
     public static void closeQuietly(@Nullable Connection connection) {
@@ -366,7 +366,7 @@ public final class Sql {
     }
 
     /// Whether all connection slots are in use.
-    public static boolean isFull(SQLException e) {
+    public static boolean isTooManyConnections(SQLException e) {
         return "53300".equals(e.getSQLState());
     }
 

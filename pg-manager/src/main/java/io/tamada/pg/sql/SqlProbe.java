@@ -52,7 +52,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
         record Answered(Facts facts) implements Result {}
 
         /// The server is running but does not accept connections at present.
-        record NotYet() implements Result {}
+        record NotAcceptingConnections() implements Result {}
 
         /// The server did not respond, or returned an error.
         ///
@@ -126,12 +126,12 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
 
     public record Receiver(long pid, String status, int timeline, @Nullable Lsn sourceEnd) {}
 
-    public Result ask(KeptSession session, Duration atMost) {
+    public Result probe(PersistentSession session, Duration atMost) {
         try {
             return new Result.Answered(session.call(atMost, this::query));
         } catch (SQLException e) {
             return Sql.isStarting(e)
-                    ? new Result.NotYet()
+                    ? new Result.NotAcceptingConnections()
                     : new Result.Failed(Sql.problem(e), "28P01".equals(e.getSQLState()));
         }
     }
@@ -284,7 +284,7 @@ EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) entry WHERE entry LIKE
     }
 
     static String queries(int version) {
-        return OldNames.in(version, facts(version) + ";" + SENDERS + ";" + slots(version));
+        return XlogNames.translate(version, facts(version) + ";" + SENDERS + ";" + slots(version));
     }
 
     private static String facts(int version) {

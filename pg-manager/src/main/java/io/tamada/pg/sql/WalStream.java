@@ -16,12 +16,12 @@ public final class WalStream {
     private static final int HEADER_BYTES = 25;
 
     private static final Duration POLL = Duration.ofMillis(10);
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration MESSAGE_TIMEOUT = Duration.ofSeconds(3);
 
     private WalStream() {}
 
     /// Whether the error means that the server has removed the segment.
-    public static boolean isGone(SQLException e) {
+    public static boolean isSegmentRemoved(SQLException e) {
         return "58P01".equals(e.getSQLState());
     }
 
@@ -46,7 +46,7 @@ public final class WalStream {
                                     "START_REPLICATION PHYSICAL %s TIMELINE %s"
                                             .formatted(start, timeline));
             long left = length;
-            long end = System.nanoTime() + ANSWER.toNanos();
+            long end = System.nanoTime() + MESSAGE_TIMEOUT.toNanos();
             while (left > 0 && System.nanoTime() - end < 0) {
                 byte[] message = stream.readFromCopy(false);
                 if (message == null) {
@@ -55,7 +55,7 @@ public final class WalStream {
                     int part = (int) Math.min(left, message.length - HEADER_BYTES);
                     sink.write(message, HEADER_BYTES, part);
                     left -= part;
-                    end = System.nanoTime() + ANSWER.toNanos();
+                    end = System.nanoTime() + MESSAGE_TIMEOUT.toNanos();
                 }
             }
             return left == 0;

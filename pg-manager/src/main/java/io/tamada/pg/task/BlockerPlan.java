@@ -11,18 +11,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param position the LSN at which replay waits
 /// @param sinceNanos when replay was first seen there, or when sessions were last terminated
-/// @param guesses how many transactions to terminate next if no session is identified
-public record BlockerPlan(String position, long sinceNanos, long guesses) {
+/// @param nextBatchSize how many transactions to terminate next if no session is identified
+public record BlockerPlan(String position, long sinceNanos, long nextBatchSize) {
 
     /// How often to call [#next].
     public static final Duration INTERVAL = Duration.ofMillis(100);
 
     /// How long a promotion leaves conflicts to `max_standby_streaming_delay`, which may be
     /// unlimited.
-    public static final Duration AT_PROMOTION = Duration.ofSeconds(2);
+    public static final Duration PROMOTION_GRACE = Duration.ofSeconds(2);
 
     /// How long the startup process may need to notice that a transaction has ended. It checks at least once a second.
-    private static final Duration NOTICED = Duration.ofMillis(1200);
+    private static final Duration STARTUP_RECHECK_TIME = Duration.ofMillis(1200);
 
     /// @param identified whether a session is known to block replay, or is still exiting
     /// @param startupSleeps false while the startup process waits for a CPU, and so may not have noticed that the
@@ -48,8 +48,8 @@ public record BlockerPlan(String position, long sinceNanos, long guesses) {
         if (facts.identified()) {
             return new Step.EndIdentified();
         }
-        return facts.startupSleeps() && facts.nowNanos() - sinceNanos >= NOTICED.toNanos()
-                ? new Step.EndOldest(guesses)
+        return facts.startupSleeps() && facts.nowNanos() - sinceNanos >= STARTUP_RECHECK_TIME.toNanos()
+                ? new Step.EndOldest(nextBatchSize)
                 : new Step.Wait();
     }
 
@@ -59,7 +59,7 @@ public record BlockerPlan(String position, long sinceNanos, long guesses) {
                 position,
                 nowNanos,
                 step instanceof Step.EndOldest
-                        ? Math.min(guesses * 2, Integer.MAX_VALUE)
-                        : guesses);
+                        ? Math.min(nextBatchSize * 2, Integer.MAX_VALUE)
+                        : nextBatchSize);
     }
 }

@@ -69,7 +69,7 @@ final class PreparedRecovery {
     /// one. The others may then follow it, so this fetches the history file of its new timeline for them.
     ///
     /// @return why the data must not start as a standby
-    Optional<Finding> release(Upstream upstream) throws IOException, InterruptedException {
+    Optional<Finding> checkCanBecomeStandby(Upstream upstream) throws IOException, InterruptedException {
         String target = target();
         if (target == null) {
             return Optional.empty();
@@ -120,7 +120,7 @@ final class PreparedRecovery {
     private boolean isOnLaterTimeline(Upstream source, boolean asPrimary)
             throws IOException, SQLException, InterruptedException {
         ServerAddress address = RecoverySettings.address(source, instance.settings());
-        ControlFile.Read own = control.readAll(Binaries.QUICK);
+        ControlFile.ControlFileContent own = control.readAll(Binaries.SHORT_TIMEOUT);
         if (address == null || own == null) {
             return false;
         }

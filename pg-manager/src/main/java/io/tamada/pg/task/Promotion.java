@@ -20,14 +20,14 @@ import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.os.Wait;
-import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.ClosedStandby;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.Sql;
 import io.tamada.pg.timeline.ResentSegment;
 import io.tamada.pg.timeline.TargetTimeline;
@@ -48,14 +48,14 @@ final class Promotion {
     private static final Duration REPLAY_POLL = Duration.ofMillis(100);
 
     private final PgInstance instance;
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final Archive archive;
     private final Configuration configuration;
     private final TargetTimeline target;
     private final ClosedStandby closed;
     private final TaskScripts scripts;
     private final ServerRole role;
-    private final Changes changes;
+    private final ChangeNotifier changes;
     private final ReplayBlockers blockers;
     private final ServerRestart restart;
     private final TimeSource time;
@@ -66,14 +66,14 @@ final class Promotion {
     Promotion(
             Background background,
             PgInstance instance,
-            KeptSession sql,
+            PersistentSession sql,
             Archive archive,
             Configuration configuration,
             TargetTimeline target,
             ClosedStandby closed,
             TaskScripts scripts,
             ServerRole role,
-            Changes changes,
+            ChangeNotifier changes,
             ReplayBlockers blockers,
             ServerRestart restart) {
         this.instance = instance;
@@ -114,7 +114,7 @@ final class Promotion {
                 return new TaskResult.Failed(
                         "could not restart the standby on its own timeline: not promoted", true);
             }
-            archiveWait.open();
+            archiveWait.beforePromote();
             TaskResult signaled = signalPromotion(task.lease());
             if (!signaled.succeeded()) {
                 return signaled;
@@ -165,7 +165,7 @@ final class Promotion {
         if (!lease.isHeldNow()) {
             return new TaskResult.Failed(LEASE_LOST, false);
         }
-        role.mayAcceptWrites();
+        role.recordPossibleWrites();
         Files.write(file, new byte[0]);
         boolean held = lease.isHeldNow();
         if (held && postmaster.signal(Signal.USR1)) {
@@ -202,9 +202,9 @@ final class Promotion {
             configuration.changeRole(MemberRole.PROMOTED);
             ProgressMeter meter =
                     ProgressMeter.ofWork(time, () -> ServerProcesses.startup(postmaster));
-            Deadline conflicts = Deadline.after(time, BlockerPlan.AT_PROMOTION);
+            Deadline conflicts = Deadline.after(time, BlockerPlan.PROMOTION_GRACE);
             while (isInRecovery()) {
-                archiveWait.enforce();
+                archiveWait.enforceTimeout();
                 if (conflicts.hasPassed() && data.version().atLeast(100_000)) {
                     terminateConflictingSessions();
                     conflicts = Deadline.after(time, BlockerPlan.INTERVAL);
@@ -241,7 +241,7 @@ final class Promotion {
 
     private void terminateConflictingSessions() throws SQLException, InterruptedException {
         try {
-            boolean _ = blockers.end();
+            boolean _ = blockers.terminateNext();
         } catch (SQLException e) {
             if (!isClosedStandby(e)) {
                 throw e;
@@ -269,7 +269,7 @@ final class Promotion {
         // The rest runs in the background, so that clients need not wait for it.
         configuring.request(() -> {
             archive.afterPromotion();
-            configuration.catchUp();
+            configuration.applyPending();
         });
         return TaskResult.success();
     }

@@ -6,13 +6,13 @@ import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
-import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.Checkpoint;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerProcesses;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -31,19 +31,19 @@ final class PromotionCheckpoint {
     private static final String REQUEST_ONLY = "SET LOCAL statement_timeout = 100; CHECKPOINT";
 
     private final TimeSource time;
-    private final Changes changes;
+    private final ChangeNotifier changes;
     private final Job job;
     private final Postmaster postmaster;
     private final Logins logins;
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private volatile boolean stalled;
 
     PromotionCheckpoint(
             Background background,
             Postmaster postmaster,
             Logins logins,
-            KeptSession sql,
-            Changes changes) {
+            PersistentSession sql,
+            ChangeNotifier changes) {
         this.postmaster = postmaster;
         this.logins = logins;
         this.sql = sql;

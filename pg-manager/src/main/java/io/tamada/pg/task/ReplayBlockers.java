@@ -9,7 +9,7 @@ import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.sql.ConflictingQueries;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.task.BlockerPlan.Step;
 import io.tamada.pg.timeline.HistoryFiles;
 import java.sql.SQLException;
@@ -46,7 +46,7 @@ final class ReplayBlockers {
             "pid IN (SELECT pid FROM pg_locks WHERE locktype = 'virtualxid' AND granted)";
 
     private final PgInstance instance;
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final Actions actions;
     private @Nullable BlockerPlan plan;
 
@@ -54,9 +54,9 @@ final class ReplayBlockers {
     private String record = "";
 
     /// The PIDs of the sessions that were terminated last, and may still be exiting.
-    private List<String> ending = List.of();
+    private List<String> terminatedPids = List.of();
 
-    ReplayBlockers(PgInstance instance, KeptSession sql, Actions actions) {
+    ReplayBlockers(PgInstance instance, PersistentSession sql, Actions actions) {
         this.instance = instance;
         this.sql = sql;
         this.actions = actions;
@@ -65,7 +65,7 @@ final class ReplayBlockers {
     /// Carries out the next step of the plan, which may be to wait.
     ///
     /// @return false if no query blocks replay
-    boolean end() throws SQLException, InterruptedException {
+    boolean terminateNext() throws SQLException, InterruptedException {
         String position =
                 sql.one("SELECT pg_last_wal_replay_lsn()::text WHERE " + ConflictingQueries.EXIST);
         if (position == null) {
@@ -74,7 +74,7 @@ final class ReplayBlockers {
         BlockerPlan now = BlockerPlan.at(position, plan, instance.time().nanos());
         if (!now.equals(plan)) {
             record = recordAt(Lsn.parse(position));
-            ending = List.of();
+            terminatedPids = List.of();
             plan = now;
         }
         String identified =
@@ -83,13 +83,13 @@ final class ReplayBlockers {
                         "%s OR %s OR pid = ANY ('{%s}')"
                                 .formatted(
                                         HOLDS_LOCK,
-                                        hasOldSnapshot(record),
-                                        String.join(",", ending)),
+                                        oldSnapshotCondition(record),
+                                        String.join(",", terminatedPids)),
                         Long.MAX_VALUE);
         Step step =
                 now.next(
                         new BlockerPlan.Facts(
-                                sql.one(identified) != null, hasLooked(), instance.time().nanos()));
+                                sql.one(identified) != null, isStartupProcessSleeping(), instance.time().nanos()));
         List<String> ended =
                 switch (step) {
                     case Step.Wait() -> List.of();
@@ -102,7 +102,7 @@ final class ReplayBlockers {
                                             .formatted(position));
                 };
         if (!ended.isEmpty()) {
-            ending = ended;
+            terminatedPids = ended;
             plan = now.after(step, instance.time().nanos());
         }
         return true;
@@ -114,12 +114,12 @@ final class ReplayBlockers {
     }
 
     /// On a busy host, the startup process may be waiting for a CPU, and so may not have checked the conflict again.
-    private boolean hasLooked() {
+    private boolean isStartupProcessSleeping() {
         OsProcess startup = ServerProcesses.listedStartup(instance.postmaster());
         return startup == null || startup.isSleeping();
     }
 
-    private static String hasOldSnapshot(String record) {
+    private static String oldSnapshotCondition(String record) {
         Matcher horizon = HORIZON.matcher(record);
         // A FREEZE_PAGE record with a cutoff affects only transactions strictly older than the cutoff.
         String older = record.startsWith("FREEZE_PAGE cutoff") ? ">" : ">=";
@@ -129,7 +129,7 @@ final class ReplayBlockers {
     }
 
     /// Returns a query for the PIDs of sessions, which finds none once replay has moved on.
-    private String sessions(String position, String condition, long most) {
+    private String sessions(String position, String condition, long limit) {
         Matcher database = DATABASE.matcher(record);
         return """
         SELECT pid FROM pg_stat_activity
@@ -140,7 +140,7 @@ final class ReplayBlockers {
                         position,
                         database.find() ? "datid = " + database.group(1) : "true",
                         condition,
-                        most);
+                        limit);
     }
 
     /// Returns an empty description if the record cannot be read.

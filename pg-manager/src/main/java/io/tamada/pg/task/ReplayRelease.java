@@ -8,7 +8,7 @@ import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.Wait;
 import io.tamada.pg.sql.ConflictingQueries;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -17,18 +17,18 @@ import java.time.Duration;
 final class ReplayRelease {
     /// The longest time that one order keeps terminating sessions. The policy repeats the order for as long as commits
     /// wait.
-    private static final Duration ORDER_LASTS = Duration.ofSeconds(10);
+    private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(10);
 
     /// How long to watch for another conflict. Unreplayed WAL may hold more, and each would otherwise wait for the next
     /// order.
-    private static final Duration NEXT_CONFLICT = Duration.ofMillis(500);
+    private static final Duration NEXT_CONFLICT_WAIT = Duration.ofMillis(500);
 
     private final TimeSource time;
     private final Job job;
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final ReplayBlockers blockers;
 
-    ReplayRelease(Background background, KeptSession sql, ReplayBlockers blockers) {
+    ReplayRelease(Background background, PersistentSession sql, ReplayBlockers blockers) {
         this.sql = sql;
         time = background.time();
         job = background.job(JobKind.REPLAY_BLOCKERS);
@@ -41,7 +41,7 @@ final class ReplayRelease {
             boolean blocked = "t".equals(sql.one("SELECT " + ConflictingQueries.EXIST));
             sql.execute("SELECT pg_wal_replay_resume()");
             if (blocked) {
-                job.poll(Duration.ZERO, this::endBlockers);
+                job.poll(Duration.ZERO, this::terminateBlockers);
             }
             return OrderResult.DONE;
         } catch (SQLException e) {
@@ -49,12 +49,12 @@ final class ReplayRelease {
         }
     }
 
-    private void endBlockers() throws SQLException, InterruptedException {
-        Deadline order = Deadline.after(time, ORDER_LASTS);
-        Deadline quiet = order.within(NEXT_CONFLICT);
+    private void terminateBlockers() throws SQLException, InterruptedException {
+        Deadline order = Deadline.after(time, ORDER_TIMEOUT);
+        Deadline quiet = order.within(NEXT_CONFLICT_WAIT);
         do {
-            if (blockers.end()) {
-                quiet = order.within(NEXT_CONFLICT);
+            if (blockers.terminateNext()) {
+                quiet = order.within(NEXT_CONFLICT_WAIT);
             }
             Wait.pause(BlockerPlan.INTERVAL);
         } while (!quiet.hasPassed());

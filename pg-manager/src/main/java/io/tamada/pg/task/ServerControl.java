@@ -18,18 +18,18 @@ import io.tamada.pg.os.Background;
 import io.tamada.pg.os.CommandRunner;
 import io.tamada.pg.os.DataWriters;
 import io.tamada.pg.replication.Replication;
-import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.server.Fences;
-import io.tamada.pg.server.FileState;
+import io.tamada.pg.server.FenceCounter;
+import io.tamada.pg.server.ConfigFileState;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ServerRun;
+import io.tamada.pg.server.ServerLifecycle;
 import io.tamada.pg.server.TaskProblems;
 import io.tamada.pg.source.SourceCheck;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.timeline.TargetTimeline;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// Starts, stops, restarts and promotes the server, as `pg_ctl` does. The steps are in
 /// [ServerStart], [ServerStop], [ServerRestart] and [Promotion].
 ///
-/// The parameter `fence` is the count of [Fences] at the beginning of the task. No postmaster is
+/// The parameter `fence` is the count of [FenceCounter] at the beginning of the task. No postmaster is
 /// launched if the member has been fenced since then.
 public final class ServerControl {
 
@@ -53,7 +53,7 @@ public final class ServerControl {
             Background background,
             PgInstance instance,
             CommandRunner runner,
-            KeptSession sql,
+            PersistentSession sql,
             Logins logins,
             SourceCheck sources,
             DataStore store,
@@ -67,12 +67,12 @@ public final class ServerControl {
             Actions actions,
             RoleCallbacks callbacks,
             ServerRole role,
-            ServerRun run,
-            FileState fileState,
-            Fences fences,
+            ServerLifecycle run,
+            ConfigFileState fileState,
+            FenceCounter fences,
             HostFaults hostFaults,
             TaskProblems taskProblems,
-            Changes changes) {
+            ChangeNotifier changes) {
         TaskScripts scripts = new TaskScripts(instance::settings, runner);
         start =
                 new ServerStart(
@@ -131,7 +131,7 @@ public final class ServerControl {
 
     /// Creates a separate instance for each caller, because the callers run on different threads.
     private static ReplayBlockers replayBlockers(
-            PgInstance instance, KeptSession sql, Actions actions) {
+            PgInstance instance, PersistentSession sql, Actions actions) {
         return new ReplayBlockers(instance, sql, actions);
     }
 

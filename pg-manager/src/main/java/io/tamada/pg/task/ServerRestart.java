@@ -60,7 +60,7 @@ final class ServerRestart {
         }
         StartMode mode = standby ? standbyMode(follow) : new StartMode.Primary();
         if (byOperator) {
-            configuration.retryFallback();
+            configuration.clearFallback();
         }
         TaskResult started = start.startAgain(mode, timeout, progress, fence);
         String fallback = byOperator && started.succeeded() ? configuration.fallbackReason() : null;
@@ -91,7 +91,7 @@ final class ServerRestart {
     }
 
     private Optional<Finding> checkCanStartAgain(boolean byOperator) throws InterruptedException {
-        Optional<Finding> problem = instance.programs().unstartable();
+        Optional<Finding> problem = instance.programs().checkCanRun();
         if (problem.isEmpty()) {
             problem = byOperator ? configuration.restartRefusal() : configuration.restartObstacle();
         }

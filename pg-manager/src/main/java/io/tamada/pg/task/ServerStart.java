@@ -25,22 +25,22 @@ import io.tamada.pg.os.Job;
 import io.tamada.pg.os.JobKind;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Wait;
-import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.ClosedStandby;
-import io.tamada.pg.server.Fences;
-import io.tamada.pg.server.FileState;
+import io.tamada.pg.server.FenceCounter;
+import io.tamada.pg.server.ConfigFileState;
 import io.tamada.pg.server.HostFaults;
 import io.tamada.pg.server.LockFiles;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ServerRun;
+import io.tamada.pg.server.ServerLifecycle;
 import io.tamada.pg.server.ServerStatus;
 import io.tamada.pg.settings.Parameters;
 import io.tamada.pg.settings.RecoverySettings;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.PgVersion;
 import io.tamada.pg.timeline.LeaderHistory;
 import io.tamada.pg.timeline.ResentSegment;
@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Starts the server and waits until it accepts connections, as `pg_ctl start --wait` does.
 ///
-/// The parameter `fence` is the count of [Fences] at the beginning of the task. No postmaster is
+/// The parameter `fence` is the count of [FenceCounter] at the beginning of the task. No postmaster is
 /// launched if the member has been fenced since then.
 final class ServerStart {
 
@@ -68,7 +68,7 @@ final class ServerStart {
     private static final Duration CLOSED_STANDBY_CHECK = Duration.ofSeconds(1);
 
     private final PgInstance instance;
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final Logins logins;
     private final DataStore store;
     private final DataCreation creation;
@@ -79,11 +79,11 @@ final class ServerStart {
     private final Checkpointer checkpointer;
     private final RoleCallbacks callbacks;
     private final ServerRole role;
-    private final ServerRun run;
-    private final FileState fileState;
-    private final Fences fences;
+    private final ServerLifecycle run;
+    private final ConfigFileState fileState;
+    private final FenceCounter fences;
     private final HostFaults hostFaults;
-    private final Changes changes;
+    private final ChangeNotifier changes;
     private final PreparedRecovery preparedRecovery;
     private final TimeSource time;
     private final DataDirectory data;
@@ -94,7 +94,7 @@ final class ServerStart {
     ServerStart(
             Background background,
             PgInstance instance,
-            KeptSession sql,
+            PersistentSession sql,
             Logins logins,
             DataStore store,
             DataCreation creation,
@@ -105,11 +105,11 @@ final class ServerStart {
             Checkpointer checkpointer,
             RoleCallbacks callbacks,
             ServerRole role,
-            ServerRun run,
-            FileState fileState,
-            Fences fences,
+            ServerLifecycle run,
+            ConfigFileState fileState,
+            FenceCounter fences,
             HostFaults hostFaults,
-            Changes changes,
+            ChangeNotifier changes,
             PreparedRecovery preparedRecovery) {
         this.instance = instance;
         this.sql = sql;
@@ -165,7 +165,7 @@ final class ServerStart {
         Optional<Finding> obstacle = checkDataDirectory();
         if (obstacle.isEmpty() && mode instanceof StartMode.Standby standby) {
             try {
-                obstacle = preparedRecovery.release(standby.upstream());
+                obstacle = preparedRecovery.checkCanBecomeStandby(standby.upstream());
             } catch (IOException e) {
                 return notLaunched(e, fence);
             }
@@ -188,7 +188,7 @@ final class ServerStart {
             throws InterruptedException {
         try {
             Parameters parameters = writeFiles(mode);
-            checkpointer.startsWith(
+            checkpointer.recordStartupNames(
                     parameters.values().getOrDefault(Parameters.SYNCHRONOUS_STANDBY_NAMES, ""));
             createRuntimeDirectories(parameters);
             removeStaleLockFiles(parameters);
@@ -257,7 +257,7 @@ final class ServerStart {
                                     MemberRole.REPLICA,
                                     RecoverySettings.pointInTime(recoveryConf, version),
                                     false);
-                    case StartMode.ExistingRecoverySettings() -> configuration.writeAsLeft();
+                    case StartMode.ExistingRecoverySettings() -> configuration.writeKeepingRecoverySettings();
                 };
         logins.removeTemporaryRule();
         return parameters;
@@ -317,8 +317,8 @@ final class ServerStart {
     private void removeStaleLockFiles(Parameters parameters)
             throws IOException, InterruptedException {
         LockFiles locks = new LockFiles(data, postmaster);
-        locks.releaseData();
-        locks.releaseSockets(socketDirectories(parameters), instance.settings().listen.firstPort());
+        locks.removeEmptyPidFile();
+        locks.removeStaleSocketLocks(socketDirectories(parameters), instance.settings().listen.firstPort());
     }
 
     /// Prefers the value that was just written, because running `postgres -C` takes longer.
@@ -437,7 +437,7 @@ final class ServerStart {
             lateStart.request(() -> {
                 if (started) {
                     configuration.started();
-                    store.serverStarted();
+                    store.onServerStarted();
                 }
                 backUpAndRefreshFiles();
             });
@@ -447,7 +447,7 @@ final class ServerStart {
     private void backUpAndRefreshFiles() throws InterruptedException {
         configuration.saveBackups();
         if (fileState.areOutdated()) {
-            configuration.catchUp();
+            configuration.applyPending();
         }
     }
 
@@ -457,13 +457,13 @@ final class ServerStart {
     private TaskResult notLaunched(IOException e, long fence) {
         String problem = "could not start PostgreSQL: " + e;
         run.failedToStart(problem);
-        boolean causedByHost = HostFaults.mayPass(e) && fences.count() == fence;
+        boolean causedByHost = HostFaults.mayBeTransient(e) && fences.count() == fence;
         hostFaults.record(HostFaults.Subject.START, causedByHost ? problem : null);
         return new TaskResult.Failed(problem, true);
     }
 
     private TaskResult exitedDuringStartup(@Nullable ServerLog log) {
-        String error = log == null ? "" : log.complaint();
+        String error = log == null ? "" : log.exitErrors();
         return failed(
                 "PostgreSQL exited during startup" + (error.isEmpty() ? "" : ": " + error), true);
     }

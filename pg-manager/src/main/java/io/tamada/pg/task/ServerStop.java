@@ -22,7 +22,7 @@ import io.tamada.pg.login.Logins;
 import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.os.Wait;
-import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.server.Checkpoint;
 import io.tamada.pg.server.PgInstance;
 import io.tamada.pg.server.Postmaster;
@@ -30,10 +30,10 @@ import io.tamada.pg.server.ProgressMeter;
 import io.tamada.pg.server.ServerAlarms;
 import io.tamada.pg.server.ServerProcesses;
 import io.tamada.pg.server.ServerRole;
-import io.tamada.pg.server.ServerRun;
+import io.tamada.pg.server.ServerLifecycle;
 import io.tamada.pg.server.ServerStatus;
 import io.tamada.pg.server.TaskProblems;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.SqlProbe;
 import io.tamada.pg.task.StopPlan.Sender;
 import io.tamada.pg.task.StopPlan.Step;
@@ -62,16 +62,16 @@ final class ServerStop {
     private static final Duration POLL = Duration.ofMillis(5);
 
     /// How long to wait for the remaining processes. The logging collector exits just after the postmaster.
-    private static final Duration LAST_PROCESSES = Duration.ofMillis(200);
+    private static final Duration LAST_PROCESSES_TIMEOUT = Duration.ofMillis(200);
 
     /// The disconnection of logical consumers is reported for this long.
-    private static final Duration NOTICE = Duration.ofMinutes(5);
+    private static final Duration NOTICE_DURATION = Duration.ofMinutes(5);
 
     private static final TaskResult NOT_STOPPED =
             new TaskResult.Failed("could not stop PostgreSQL, even with SIGKILL", true);
 
     private final PgInstance instance;
-    private final KeptSession sql;
+    private final PersistentSession sql;
     private final Logins logins;
     private final Archive archive;
     private final Configuration configuration;
@@ -79,16 +79,16 @@ final class ServerStop {
     private final TaskScripts scripts;
     private final RoleCallbacks callbacks;
     private final ServerRole role;
-    private final ServerRun run;
+    private final ServerLifecycle run;
     private final TaskProblems taskProblems;
-    private final Changes changes;
+    private final ChangeNotifier changes;
     private final TimeSource time;
     private final DataDirectory data;
     private final Postmaster postmaster;
 
     ServerStop(
             PgInstance instance,
-            KeptSession sql,
+            PersistentSession sql,
             Logins logins,
             Archive archive,
             Configuration configuration,
@@ -96,9 +96,9 @@ final class ServerStop {
             TaskScripts scripts,
             RoleCallbacks callbacks,
             ServerRole role,
-            ServerRun run,
+            ServerLifecycle run,
             TaskProblems taskProblems,
-            Changes changes) {
+            ChangeNotifier changes) {
         this.instance = instance;
         this.sql = sql;
         this.logins = logins;
@@ -160,9 +160,9 @@ final class ServerStop {
         }
         announceStop(progress);
         // From here on, the exit of the postmaster does not count as a crash.
-        run.stops(running.process());
+        run.expectStop(running.process());
         MemberRole formerRole = role.current();
-        if (!shutDown(running.process(), options, plan) || !postmaster.awaitEnd(LAST_PROCESSES)) {
+        if (!shutDown(running.process(), options, plan) || !postmaster.awaitEnd(LAST_PROCESSES_TIMEOUT)) {
             return NOT_STOPPED;
         }
         reportStopped(formerRole, options, progress);
@@ -337,7 +337,7 @@ final class ServerStop {
         }
 
         private Deadline nextCheck() {
-            return Deadline.after(time, plan.nextLook(Duration.ofNanos(time.nanos() - startNanos)));
+            return Deadline.after(time, plan.nextCheckIn(Duration.ofNanos(time.nanos() - startNanos)));
         }
 
         /// Notifies listeners as soon as the shutdown checkpoint is on disk. The server keeps
@@ -439,7 +439,7 @@ final class ServerStop {
                                             + disconnectedSlots
                                             + " blocked the last shutdown and were disconnected",
                                     "check that they confirm the changes they receive"),
-                            Deadline.after(time, NOTICE));
+                            Deadline.after(time, NOTICE_DURATION));
         }
 
         /// Returns the names of the active logical slots by the PIDs of their WAL senders.

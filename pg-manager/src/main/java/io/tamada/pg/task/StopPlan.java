@@ -21,19 +21,19 @@ public record StopPlan(@Nullable Duration timeout, Duration stallLimit, boolean 
 
     /// How long WAL senders may stall the shutdown before its checkpoint. PostgreSQL writes that checkpoint only when
     /// every logical consumer has confirmed all WAL, and every other sender has sent it.
-    private static final Duration BEFORE_CHECKPOINT = Duration.ofSeconds(2);
+    private static final Duration STALL_BEFORE_CHECKPOINT = Duration.ofSeconds(2);
 
     /// How long WAL senders may stall the shutdown after its checkpoint. PostgreSQL waits until every standby has
     /// confirmed that checkpoint.
-    private static final Duration AFTER_CHECKPOINT = Duration.ofSeconds(5);
+    private static final Duration STALL_AFTER_CHECKPOINT = Duration.ofSeconds(5);
 
     /// How long the archiver may go on after the shutdown checkpoint. PostgreSQL waits until all WAL is archived, while
     /// clients may be waiting for this server.
-    private static final Duration ARCHIVING = Duration.ofSeconds(3);
+    private static final Duration ARCHIVER_GRACE = Duration.ofSeconds(3);
 
     /// How long an idle WAL receiver may delay the shutdown. In recent minor releases, a WAL receiver that waits for
     /// its upstream to catch up ignores a fast shutdown for a minute. It has nothing to flush.
-    private static final Duration IDLE_RECEIVER = Duration.ofSeconds(2);
+    private static final Duration IDLE_RECEIVER_GRACE = Duration.ofSeconds(2);
 
     private static final Duration IMMEDIATE_WAIT = Duration.ofSeconds(10);
     private static final Duration STALL_MAX = Duration.ofSeconds(30);
@@ -41,8 +41,8 @@ public record StopPlan(@Nullable Duration timeout, Duration stallLimit, boolean 
     /// A WAL sender.
     ///
     /// @param slot null unless it serves a logical slot
-    /// @param unread whether its peer has stopped reading
-    public record Sender(long pid, @Nullable String slot, boolean unread) {}
+    /// @param stoppedReading whether its peer has stopped reading
+    public record Sender(long pid, @Nullable String slot, boolean stoppedReading) {}
 
     /// The state of a fast shutdown at one moment.
     ///
@@ -75,7 +75,7 @@ public record StopPlan(@Nullable Duration timeout, Duration stallLimit, boolean 
     }
 
     /// Returns how long to wait for the server to exit before the next check.
-    public Duration nextLook(Duration elapsed) {
+    public Duration nextCheckIn(Duration elapsed) {
         return timeout != null && reaches(elapsed.plus(INTERVAL), timeout)
                 ? timeout.minus(elapsed)
                 : INTERVAL;
@@ -91,7 +91,7 @@ public record StopPlan(@Nullable Duration timeout, Duration stallLimit, boolean 
         if (timeout != null && reaches(facts.elapsed(), timeout)) {
             return List.of(new Step.Escalate("the timeout of " + text(timeout) + " has passed"));
         }
-        if (facts.idleReceiver() && hasJustReached(facts, facts.elapsed(), IDLE_RECEIVER)) {
+        if (facts.idleReceiver() && hasJustReached(facts, facts.elapsed(), IDLE_RECEIVER_GRACE)) {
             return List.of(new Step.Escalate("the WAL receiver ignores the fast shutdown"));
         }
         if (reaches(facts.stalled(), stallLimit.plus(senderGrace()))) {
@@ -100,10 +100,10 @@ public record StopPlan(@Nullable Duration timeout, Duration stallLimit, boolean 
         List<Step> steps = new ArrayList<>();
         if (facts.archivedLater()
                 && facts.sinceCheckpoint() != null
-                && hasJustReached(facts, facts.sinceCheckpoint(), ARCHIVING)) {
+                && hasJustReached(facts, facts.sinceCheckpoint(), ARCHIVER_GRACE)) {
             steps.add(new Step.EndArchiver("the remaining WAL is archived after the shutdown"));
         }
-        List<Sender> blocking = blocking(facts);
+        List<Sender> blocking = blockingSenders(facts);
         if (!blocking.isEmpty()) {
             steps.add(new Step.EndSenders(blocking, "the shutdown waits for " + peers(blocking)));
         }
@@ -113,17 +113,17 @@ public record StopPlan(@Nullable Duration timeout, Duration stallLimit, boolean 
     /// Returns the WAL senders to terminate. Those of logical slots go first, and then those of standbys that have
     /// stopped reading. If all standbys have stopped reading, they get more time, because none would have the end of
     /// the WAL.
-    private List<Sender> blocking(Facts facts) {
-        if (!reaches(facts.stalled(), BEFORE_CHECKPOINT)) {
+    private List<Sender> blockingSenders(Facts facts) {
+        if (!reaches(facts.stalled(), STALL_BEFORE_CHECKPOINT)) {
             return List.of();
         }
         Duration beyondGrace = facts.stalled().minus(senderGrace());
-        boolean late = reaches(beyondGrace, AFTER_CHECKPOINT);
-        boolean oneReads = facts.senders().stream().anyMatch(s -> s.slot() == null && !s.unread());
-        boolean unreadEnd = late || (oneReads && reaches(beyondGrace, BEFORE_CHECKPOINT));
-        boolean allEnd = late && facts.sinceCheckpoint() != null;
+        boolean late = reaches(beyondGrace, STALL_AFTER_CHECKPOINT);
+        boolean anyStandbyReads = facts.senders().stream().anyMatch(s -> s.slot() == null && !s.stoppedReading());
+        boolean terminateNonReading = late || (anyStandbyReads && reaches(beyondGrace, STALL_BEFORE_CHECKPOINT));
+        boolean terminateAll = late && facts.sinceCheckpoint() != null;
         return facts.senders().stream()
-                .filter(sender -> sender.slot() != null || allEnd || (sender.unread() && unreadEnd))
+                .filter(sender -> sender.slot() != null || terminateAll || (sender.stoppedReading() && terminateNonReading))
                 .toList();
     }
 

@@ -32,11 +32,11 @@ final class IncompleteRecord {
     private final ControlFile control;
 
     /// The latest timeline whose start replay has safely passed, so that it need not be checked again.
-    private volatile int settled = 1;
+    private volatile int passedTimeline = 1;
 
     /// @param last the standby's segment in which the record begins
     /// @param first the same segment on the next timeline
-    private record Fork(Lsn at, WalSegment last, WalSegment first) {}
+    private record ForkSegments(Lsn at, WalSegment last, WalSegment first) {}
 
     IncompleteRecord(DataDirectory data, ControlFile control) {
         this.data = data;
@@ -59,9 +59,9 @@ final class IncompleteRecord {
     /// receiver would have. A failure is only logged, because it must not prevent a start.
     void bypass(int own, int later) throws InterruptedException {
         try {
-            Fork fork = find(own, later);
+            ForkSegments fork = find(own, later);
             if (fork != null) {
-                StagedSegment.installStart(
+                StagedSegment.installTruncated(
                         data.walDirectory(), fork.last(), fork.at(), fork.first().name());
                 LOG.log(
                         System.Logger.Level.INFO,
@@ -82,7 +82,7 @@ final class IncompleteRecord {
     boolean hasLeftGap(int own, Lsn replayed) {
         try {
             int newest = new HistoryFiles(data).newest(own);
-            for (int timeline = Math.max(own, settled + 1); timeline <= newest; timeline++) {
+            for (int timeline = Math.max(own, passedTimeline + 1); timeline <= newest; timeline++) {
                 if (hasGap(Timeline.of(timeline), replayed)) {
                     return true;
                 }
@@ -101,7 +101,7 @@ final class IncompleteRecord {
                 new HistoryFiles(data).isReal(timeline.value())
                         ? data.effectiveHistory(timeline)
                         : null;
-        ControlFile.Read layout =
+        ControlFile.ControlFileContent layout =
                 history == null || history.isEmpty() ? null : control.recent(CONTROL_WAIT);
         if (history == null || layout == null) {
             return false;
@@ -111,30 +111,30 @@ final class IncompleteRecord {
         WalSegment parent = WalSegment.containing(fork.parent(), from, layout.segmentSize());
         WalSegment child = WalSegment.containing(timeline, from, layout.segmentSize());
         if (replayed.isAfter(fork.at()) && !isFull(parent, layout)) {
-            settled = timeline.value();
+            passedTimeline = timeline.value();
         }
         Path wal = data.walDirectory();
         // The record can span many segments, and the standby has asked for the one after them.
         for (; isFull(parent, layout); parent = parent.next(), child = child.next()) {
-            if (child.next().isBegunIn(wal)
+            if (child.next().hasWalIn(wal)
                     && !new WalEnd(wal, timeline, child.size(), layout.pageSize())
-                            .leadsThrough(child.start())) {
+                            .isContinuousThrough(child.start())) {
                 return endsAt(fork.parent(), fork.at(), layout);
             }
         }
         return false;
     }
 
-    private boolean isFull(WalSegment segment, ControlFile.Read layout) throws IOException {
+    private boolean isFull(WalSegment segment, ControlFile.ControlFileContent layout) throws IOException {
         Path wal = data.walDirectory();
-        return segment.isBegunIn(wal) && segment.hasPageIn(wal, segment.size() - layout.pageSize());
+        return segment.hasWalIn(wal) && segment.hasPageIn(wal, segment.size() - layout.pageSize());
     }
 
-    private boolean endsAt(Timeline timeline, Lsn at, ControlFile.Read layout) throws IOException {
+    private boolean endsAt(Timeline timeline, Lsn at, ControlFile.ControlFileContent layout) throws IOException {
         return at.equals(new WalFiles(data, layout).end(timeline, at));
     }
 
-    private @Nullable Fork find(int own, int later) throws IOException, InterruptedException {
+    private @Nullable ForkSegments find(int own, int later) throws IOException, InterruptedException {
         TimelineHistory history =
                 later > own && new HistoryFiles(data).isReal(later)
                         ? data.effectiveHistory(Timeline.of(later))
@@ -145,7 +145,7 @@ final class IncompleteRecord {
                         : history.switches().stream()
                                 .dropWhile(fork -> fork.parent().value() != own)
                                 .toList();
-        ControlFile.Read layout = forks.isEmpty() ? null : control.recent(CONTROL_WAIT);
+        ControlFile.ControlFileContent layout = forks.isEmpty() ? null : control.recent(CONTROL_WAIT);
         if (layout == null) {
             return null;
         }
@@ -159,6 +159,6 @@ final class IncompleteRecord {
             return null;
         }
         // A complete record after the fork point may have changed the data, and must be replayed.
-        return endsAt(last.timeline(), at, layout) ? new Fork(at, last, first) : null;
+        return endsAt(last.timeline(), at, layout) ? new ForkSegments(at, last, first) : null;
     }
 }

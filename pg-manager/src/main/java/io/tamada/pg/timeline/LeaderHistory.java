@@ -57,7 +57,7 @@ public final class LeaderHistory {
             return;
         }
         try {
-            ControlFile.Read control = controlFile.readAll(Binaries.QUICK);
+            ControlFile.ControlFileContent control = controlFile.readAll(Binaries.SHORT_TIMEOUT);
             if (control != null) {
                 fetch(data, logins, logins.replication(address), control);
             }
@@ -71,7 +71,7 @@ public final class LeaderHistory {
     }
 
     private static void fetch(
-            DataDirectory data, Logins logins, Sql.Target source, ControlFile.Read control)
+            DataDirectory data, Logins logins, Sql.Target source, ControlFile.ControlFileContent control)
             throws IOException, SQLException, InterruptedException {
         Timeline own = control.control().latestTimeline();
         List<TimelineHistory.Switch> forks;
@@ -121,7 +121,7 @@ public final class LeaderHistory {
                     DurableFiles.permissionsIn(data.root()));
         } catch (SQLException e) {
             // The history file of a timeline that the leader has skipped may be only in the archive.
-            if (!WalStream.isGone(e)) {
+            if (!WalStream.isSegmentRemoved(e)) {
                 throw e;
             }
         }
@@ -152,7 +152,7 @@ public final class LeaderHistory {
             DurableFiles.move(staged, file);
         } catch (SQLException e) {
             // A server removes a segment only after it has been archived.
-            if (!WalStream.isGone(e)) {
+            if (!WalStream.isSegmentRemoved(e)) {
                 throw e;
             }
         } finally {

@@ -31,11 +31,11 @@ public final class LocalLineage {
 
     private final DataDirectory data;
     private final PgInstance instance;
-    private volatile @Nullable Run run;
-    private volatile @Nullable Run saved;
+    private volatile @Nullable RunLineage run;
+    private volatile @Nullable RunLineage saved;
 
     /// The lineage within one run of the server. A rewind or a clone may change it between runs.
-    private record Run(Instant start, Lineage lineage) {}
+    private record RunLineage(Instant start, Lineage lineage) {}
 
     public LocalLineage(PgInstance instance) {
         this.instance = instance;
@@ -46,7 +46,7 @@ public final class LocalLineage {
     public Lineage of(LocalPostgres seen) {
         Timeline timeline = seen.timeline();
         LocalPostgres.Server server = seen.running();
-        Run known = run;
+        RunLineage known = run;
         boolean sameRun =
                 server == null
                         ? seen instanceof LocalPostgres.Stopping
@@ -60,7 +60,7 @@ public final class LocalLineage {
         Lineage lineage = timeline == null ? Lineage.UNKNOWN : read(data, timeline);
         run =
                 server != null && isFinal(lineage, seen)
-                        ? new Run(server.postmasterStart(), lineage)
+                        ? new RunLineage(server.postmasterStart(), lineage)
                         : null;
         return lineage;
     }
@@ -92,11 +92,11 @@ public final class LocalLineage {
         return new Lineage(
                 new Lineage(promotions)
                         .recent().promotions().stream()
-                                .map(p -> identified(p, data, segmentSize, stored))
+                                .map(p -> withPromotionId(p, data, segmentSize, stored))
                                 .toList());
     }
 
-    private static Lineage.Promotion identified(
+    private static Lineage.Promotion withPromotionId(
             Lineage.Promotion start, DataDirectory data, long segmentSize, Lineage stored) {
         long id =
                 start.at().isZero() || Long.bitCount(segmentSize) != 1
@@ -123,7 +123,7 @@ public final class LocalLineage {
     /// Saves the lineage of a running server that has been promoted at least once. This waits for
     /// the disk, so the probing thread does not call it.
     public void save() {
-        Run known = run;
+        RunLineage known = run;
         if (known == null || known.equals(saved) || known.lineage().timeline() == 1) {
             return;
         }

@@ -22,11 +22,11 @@ final class PromotionRecord {
     private static final int SEGMENT_HEADER = 40;
 
     /// Room for the record and for the few small ones that may precede it.
-    private static final int SEARCHED = 512;
+    private static final int SEARCHED_BYTES = 512;
 
     private static final int HEADER = 24;
     private static final int INFO = 16;
-    private static final int MANAGER = 17;
+    private static final int RESOURCE_MANAGER = 17;
     private static final int CHECKSUM = 20;
     private static final int TIME = HEADER + 2;
     private static final int TIMELINE = TIME + Long.BYTES;
@@ -49,7 +49,7 @@ final class PromotionRecord {
                 return 0;
             }
             ByteBuffer entry = wal.slice(at, length).order(ByteOrder.nativeOrder());
-            if (begins(entry, timeline)) {
+            if (isEndOfRecovery(entry, timeline)) {
                 return Math.max(0, entry.getLong(TIME));
             }
             at += (length + 7) & -8;
@@ -57,9 +57,9 @@ final class PromotionRecord {
         return 0;
     }
 
-    private static boolean begins(ByteBuffer entry, Timeline timeline) {
+    private static boolean isEndOfRecovery(ByteBuffer entry, Timeline timeline) {
         if (entry.limit() < TIMELINE + Integer.BYTES
-                || entry.get(MANAGER) != 0
+                || entry.get(RESOURCE_MANAGER) != 0
                 || (entry.get(INFO) & 0xF0) != END_OF_RECOVERY
                 || entry.getInt(TIMELINE) != timeline.value()) {
             return false;
@@ -74,7 +74,7 @@ final class PromotionRecord {
     /// Returns the WAL from `start` without its page headers, as far as it exists.
     private static ByteBuffer read(Path directory, long size, Timeline timeline, Lsn start)
             throws IOException {
-        ByteBuffer wal = ByteBuffer.allocate(SEARCHED).order(ByteOrder.nativeOrder());
+        ByteBuffer wal = ByteBuffer.allocate(SEARCHED_BYTES).order(ByteOrder.nativeOrder());
         long position = start.value();
         while (wal.hasRemaining()) {
             if (position % PAGE == 0) {

@@ -41,7 +41,7 @@ public final class TargetTimeline {
 
     /// How long a standby may be without streaming before a timeline that is not the cluster's is assumed to be the
     /// cause.
-    private static final Duration STALLED = Duration.ofSeconds(10);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration RESTORE_INTERVAL = Duration.ofSeconds(5);
     private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(10);
@@ -57,18 +57,18 @@ public final class TargetTimeline {
     private final HistoryFiles histories;
     private final IncompleteRecord incomplete;
     private final Job restoring;
-    private volatile NavigableSet<Integer> cluster = new TreeSet<>();
+    private volatile NavigableSet<Integer> clusterTimelines = new TreeSet<>();
 
     /// The newest timeline that had a history file at the last start. History files up to this one are no reason to
     /// restart again.
-    private volatile int considered;
+    private volatile int newestAtStart;
 
     /// The newest timeline at the last start, if the data was already past its fork point;
     /// otherwise 0.
-    private volatile int passed;
+    private volatile int unreachableTimeline;
 
     /// The timeline to which the next start is pinned; 0 for none.
-    private final AtomicInteger nextStart = new AtomicInteger();
+    private final AtomicInteger pinForNextStart = new AtomicInteger();
 
     // Used only by the probing thread.
     private Deadline stalledAfter;
@@ -96,27 +96,27 @@ public final class TargetTimeline {
         this.source = source;
         histories = new HistoryFiles(instance.data());
         incomplete = new IncompleteRecord(instance.data(), instance.control());
-        stalledAfter = Deadline.after(instance.time(), STALLED);
+        stalledAfter = Deadline.after(instance.time(), STALL_TIMEOUT);
         restoring = background.job(JobKind.RESTORE_HISTORY);
     }
 
     /// @param timelines the cluster's timelines; empty if unknown
     public void expect(Set<Timeline> timelines) {
-        cluster =
+        clusterTimelines =
                 timelines.stream()
                         .map(Timeline::value)
                         .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private boolean isForeign(int timeline) {
-        NavigableSet<Integer> known = cluster;
+        NavigableSet<Integer> known = clusterTimelines;
         return known.lower(timeline) != null && !known.contains(timeline);
     }
 
     /// Returns the settings with which a stopped standby follows the cluster.
     public RecoverySettings forStart(RecoverySettings recovery, ControlData control)
             throws IOException, InterruptedException {
-        int pinned = nextStart.getAndSet(0);
+        int pinned = pinForNextStart.getAndSet(0);
         if (pinned != 0) {
             return recovery.with(SETTING, Integer.toString(pinned));
         }
@@ -125,11 +125,11 @@ public final class TargetTimeline {
                 recovery.parameters().getOrDefault("restore_command", ""),
                 own,
                 instance.data().hasBackupLabel() ? RESTORE_TIMEOUT : RESTORE_BEFORE_START);
-        considered = histories.newest(own);
+        newestAtStart = histories.newest(own);
         Lsn fork =
-                own == control.latestTimeline().value() ? histories.forkOf(considered, own) : null;
-        passed = fork != null && hasPassed(control, fork) ? considered : 0;
-        if (passed != 0) {
+                own == control.latestTimeline().value() ? histories.forkOf(newestAtStart, own) : null;
+        unreachableTimeline = fork != null && hasPassed(control, fork) ? newestAtStart : 0;
+        if (unreachableTimeline != 0) {
             // The data is past the fork point. With the later timeline as its target, PostgreSQL would refuse to start,
             // and the data that only this member has could not be read.
             return recovery.with(SETTING, Integer.toString(own));
@@ -139,10 +139,10 @@ public final class TargetTimeline {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Timeline {0} has a history file but does not belong to this cluster: following timeline {1} instead",
-                    Integer.toString(considered),
+                    Integer.toString(newestAtStart),
                     target);
         }
-        incomplete.bypass(own, target.equals(LATEST) ? considered : Integer.parseInt(target));
+        incomplete.bypass(own, target.equals(LATEST) ? newestAtStart : Integer.parseInt(target));
         return recovery.with(SETTING, target);
     }
 
@@ -183,13 +183,13 @@ public final class TargetTimeline {
                 closed.position(
                         "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())");
         boolean lacksWal = forks.stream().anyMatch(end::isBefore);
-        nextStart.set(lacksWal ? own : 0);
+        pinForNextStart.set(lacksWal ? own : 0);
         return lacksWal;
     }
 
     /// Ends the effect of [#pinForPromotion] on a start that has not taken place.
     public void unpin() {
-        nextStart.set(0);
+        pinForNextStart.set(0);
     }
 
     /// Returns the settings for a running standby, which keeps the target that it was started with.
@@ -232,7 +232,7 @@ public final class TargetTimeline {
                 seen instanceof LocalPostgres.Standby
                         || (seen instanceof LocalPostgres.Starting s && s.standby());
         if (!(seen instanceof LocalPostgres.Standby standby) || standby.isStreaming()) {
-            stalledAfter = Deadline.after(instance.time(), STALLED);
+            stalledAfter = Deadline.after(instance.time(), STALL_TIMEOUT);
         }
         boolean streams = seen instanceof LocalPostgres.Standby standby && standby.isStreaming();
         Timeline own = seen.timeline();
@@ -271,26 +271,26 @@ public final class TargetTimeline {
         int pinned = pinned(files);
         if (pinned == 0) {
             // PostgreSQL may already have chosen a timeline that is not the cluster's, and then never leaves it.
-            return knowsAbandoned(own)
+            return hasAbandonedHistory(own)
                     || isBlocked(own)
                     || (stalledAfter.hasPassed()
                             && IntStream.rangeClosed(
-                                            Math.max(own, considered) + 1, histories.newest(own))
+                                            Math.max(own, newestAtStart) + 1, histories.newest(own))
                                     .anyMatch(t -> isForeign(t) && histories.isReal(t)));
         }
-        if (cluster.isEmpty() || cluster.higher(pinned) != null) {
+        if (clusterTimelines.isEmpty() || clusterTimelines.higher(pinned) != null) {
             fetchInBackground(pinned);
         }
-        return IntStream.rangeClosed(Math.max(pinned, passed) + 1, histories.newest(pinned))
+        return IntStream.rangeClosed(Math.max(pinned, unreachableTimeline) + 1, histories.newest(pinned))
                 .anyMatch(t -> !isForeign(t) && histories.isReal(t));
     }
 
     /// Whether the standby has fetched the cluster's latest history file after that of a timeline
     /// which is not part of it.
-    private boolean knowsAbandoned(int own) {
+    private boolean hasAbandonedHistory(int own) {
         int newest = histories.newest(own);
-        return newest > considered
-                && cluster.contains(newest)
+        return newest > newestAtStart
+                && clusterTimelines.contains(newest)
                 && histories.forkOf(newest, own) != null
                 && IntStream.range(own + 1, newest)
                         .anyMatch(t -> histories.isReal(t) && histories.forkOf(newest, t) == null);
@@ -298,7 +298,7 @@ public final class TargetTimeline {
 
     private boolean isBlocked(int own) {
         int newest = histories.newest(own);
-        return newest > considered && !isForeign(newest) && incomplete.blocks(own, newest);
+        return newest > newestAtStart && !isForeign(newest) && incomplete.blocks(own, newest);
     }
 
     /// A pinned server does not look for new timelines in the archive.

@@ -22,10 +22,10 @@ final class CloneSpace {
     static Map<String, Object> of(Path root) throws IOException {
         Map<String, Object> facts =
                 new HashMap<>(Map.of("free_bytes", root.toFile().getUsableSpace()));
-        Path catalogs = root.resolve(Catalogs.FILE);
+        Path catalogs = root.resolve(CatalogBundle.FILE);
         if (Files.exists(catalogs)) {
             // After a failover the segment may have another timeline.
-            String number = Catalogs.firstSegment(catalogs).substring(8);
+            String number = CatalogBundle.firstSegment(catalogs).substring(8);
             if (DataDirectory.names(root.resolve("pg_wal"), name -> name.endsWith(number))
                     .isEmpty()) {
                 facts.put("clone_bytes", size(root.resolve("base")) + MARGIN_BYTES);
@@ -36,10 +36,10 @@ final class CloneSpace {
 
     private static long size(Path databases) throws IOException {
         AtomicLong bytes = new AtomicLong();
-        FileTrees.each(
+        FileTrees.forEachEntry(
                 databases,
                 database ->
-                        FileTrees.each(database, file -> bytes.addAndGet(file.toFile().length())));
+                        FileTrees.forEachEntry(database, file -> bytes.addAndGet(file.toFile().length())));
         return bytes.get();
     }
 }

@@ -22,7 +22,7 @@ record Databases(long catalogBytes, Map<String, List<String>> extensions) {
         long bytes = 0;
         Map<String, List<String>> extensions = new TreeMap<>();
         for (String database : Queries.databases(server)) {
-            try (Connection connection = Sql.open(server.into(database))) {
+            try (Connection connection = Sql.open(server.withDatabase(database))) {
                 bytes += Long.parseLong(Queries.text(connection, CATALOG_BYTES));
                 for (String name : Queries.column(connection, "SELECT extname FROM pg_extension")) {
                     extensions.computeIfAbsent(name, _ -> new ArrayList<>()).add(database);

@@ -51,7 +51,7 @@ record Installation(Path binDir) {
 
     /// Returns the major version; 0 if the server cannot be run.
     int version() throws InterruptedException {
-        CommandResult result = RUNNER.run(command("postgres", "--version"), Binaries.QUICK);
+        CommandResult result = RUNNER.run(command("postgres", "--version"), Binaries.SHORT_TIMEOUT);
         return result.succeeded() ? major(PgVersion.parse(result.out())) : 0;
     }
 
@@ -128,7 +128,7 @@ record Installation(Path binDir) {
             for (OsProcess process : left) {
                 if (!process.awaitExit(Duration.ofMillis(200))
                         && process.signal(Signal.KILL)
-                        && !process.awaitExit(Binaries.QUICK)) {
+                        && !process.awaitExit(Binaries.SHORT_TIMEOUT)) {
                     return;
                 }
             }

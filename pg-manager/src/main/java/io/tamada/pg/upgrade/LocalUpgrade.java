@@ -119,7 +119,7 @@ public final class LocalUpgrade {
     private WorkFile work() throws IOException {
         WorkFile work = recorded();
         if (work == null) {
-            throw new IOException(Volume.at(root).work() + " is missing");
+            throw new IOException(Volume.at(root).workDirectory() + " is missing");
         }
         return work;
     }
@@ -175,7 +175,7 @@ public final class LocalUpgrade {
                 work,
                 null,
                 inDcs ? version(programs(settings())) : 0,
-                ChosenPrograms.cluster(Volume.at(root)),
+                BinDirOverride.cluster(Volume.at(root)),
                 null);
     }
 
@@ -196,12 +196,12 @@ public final class LocalUpgrade {
             places.add(root);
         }
         if (!work.summary().hasConsumedOldData()) {
-            places.add(data.old());
+            places.add(data.oldData());
         }
         if (work.stage().compareTo(Stage.SWAPPING) >= 0) {
-            places.add(data.next());
+            places.add(data.newData());
         }
-        places.add(data.kept(KeptData.latestName(data, record.plan().id())));
+        places.add(data.keptData(RolledBackData.latestName(data, record.plan().id())));
         return new DataOffer(
                 copy(places, record.plan().oldId(), work.from()),
                 copy(places, record.newId(), work.to()));
@@ -262,7 +262,7 @@ public final class LocalUpgrade {
     }
 
     /// Removes the temporary cluster of a check whose agent was killed.
-    public synchronized void tidy() throws IOException, InterruptedException {
+    public synchronized void removeCheckLeftovers() throws IOException, InterruptedException {
         UpgradeCheck.removeScratch(actions, Volume.at(root));
     }
 
@@ -272,19 +272,19 @@ public final class LocalUpgrade {
     public void prepare(Plan plan) throws IOException, SQLException, InterruptedException {
         WorkFile work = workFor(plan);
         work.enter(Stage.PREPARED);
-        Installation.kill(actions, work.data().work(), work.data().next());
+        Installation.kill(actions, work.data().workDirectory(), work.data().newData());
         new Swap(work, store()).discardNew();
         Volume wal = work.wal();
         try (Connection connection = Sql.open(logins().local().withTimeout(Queries.TIMEOUT))) {
             work.installUser(
-                    NewCluster.create(
+                    UpgradeTargetCluster.create(
                             settings(),
                             connection,
                             plan.to(),
-                            work.data().next(),
-                            wal == null ? null : wal.next(),
+                            work.data().newData(),
+                            wal == null ? null : wal.newData(),
                             true));
-            work.archives(!NewCluster.setting(connection, "archive_mode").equals("off"));
+            work.archives(!UpgradeTargetCluster.setting(connection, "archive_mode").equals("off"));
         }
         work.enter(Stage.PREPARED);
         if (work.archives()) {
@@ -313,7 +313,7 @@ public final class LocalUpgrade {
                                 : ControlData.State.SHUT_DOWN_IN_RECOVERY));
         if (name.equals(plan.held())) {
             // The user may change bin_dir before a rollback.
-            ChosenPrograms.write(work.data(), work.from(), plan.to().version(), plan.oldId());
+            BinDirOverride.write(work.data(), work.from(), plan.to().version(), plan.oldId());
         }
         work.enter(Stage.PARKED);
     }
@@ -326,7 +326,7 @@ public final class LocalUpgrade {
         ControlData control =
                 work.oldId().equals(data.systemId()) && !DataState.read(now).isUnfinished()
                         ? new ControlFile(data, new Binaries(() -> now), new CommandRunner())
-                                .read(Binaries.QUICK)
+                                .read(Binaries.SHORT_TIMEOUT)
                         : null;
         return control != null && control.state() == clean
                 ? new Checkpoint(control.latestTimeline().value(), control.checkpoint())
@@ -335,7 +335,7 @@ public final class LocalUpgrade {
 
     /// Fails if a server has run on the old data since its last checkpoint was recorded. The table files would then not
     /// match those of the other members.
-    private void requireParked(WorkFile work, ControlData.State clean)
+    private void requireUnchangedSinceShutdown(WorkFile work, ControlData.State clean)
             throws IOException, InterruptedException {
         Checkpoint now = lastCheckpoint(work, clean);
         if (now == null || !now.equals(work.checkpoint())) {
@@ -347,8 +347,8 @@ public final class LocalUpgrade {
     /// possible.
     public void convert() throws IOException, InterruptedException {
         WorkFile work = work();
-        Path next = work.data().next();
-        requireParked(work, ControlData.State.SHUT_DOWN);
+        Path next = work.data().newData();
+        requireUnchangedSinceShutdown(work, ControlData.State.SHUT_DOWN);
         FileTime stoppedAt = Files.getLastModifiedTime(root.resolve(RawControl.FILE));
         beginBuilding(work);
         Installation programs = new Installation(Path.of(work.to().binDir()));
@@ -365,16 +365,16 @@ public final class LocalUpgrade {
                 System.Logger.Level.INFO,
                 "pg_upgrade took {0} ms",
                 Long.toString(Duration.ofNanos(System.nanoTime() - begun).toMillis()));
-        new Catalogs(work).write(stoppedAt, programs.control(next));
-        OwnFiles.carry(root, next);
-        built(work);
+        new CatalogBundle(work).write(stoppedAt, programs.control(next));
+        UserFiles.carryOver(root, next);
+        finishBuilding(work);
     }
 
     /// From here on, the tablespace directories of the new version belong to this upgrade.
     private static void beginBuilding(WorkFile work) throws IOException {
         for (Volume tablespace :
                 work.stage().isUnchanged() ? work.tablespaces() : List.<Volume>of()) {
-            List<Path> foreign = Trees.ofVersion(tablespace.path(), work.to().version());
+            List<Path> foreign = UpgradeFileOperations.ofVersion(tablespace.path(), work.to().version());
             if (!foreign.isEmpty()) {
                 throw new IOException(foreign.getFirst() + " already exists");
             }
@@ -382,10 +382,10 @@ public final class LocalUpgrade {
         work.enter(Stage.BUILDING);
     }
 
-    private static void built(WorkFile work) throws IOException, InterruptedException {
-        DataDirectory next = new DataDirectory(work.data().next());
+    private static void finishBuilding(WorkFile work) throws IOException, InterruptedException {
+        DataDirectory next = new DataDirectory(work.data().newData());
         TreeFlush.flush(next.trees());
-        work.built(next.systemId(), RawControl.of(work.data().next()));
+        work.recordNewData(next.systemId(), RawControl.of(work.data().newData()));
         work.enter(Stage.SWAPPING);
     }
 
@@ -402,11 +402,11 @@ public final class LocalUpgrade {
 
     /// Prepares the archive and the logical slots for the first start of a primary of the other version. If that
     /// primary already runs, the step is being repeated, and the slots are kept.
-    public void announce(UpgradeRecord record) throws IOException, InterruptedException {
+    public void prepareFirstStart(UpgradeRecord record) throws IOException, InterruptedException {
         ServerSettings now = settings();
         DataDirectory data = new DataDirectory(root);
         if (!record.isLossless() && new Postmaster(data, new Binaries(() -> now)).find() == null) {
-            OvertakenSlots.drop(data, actions);
+            StaleLogicalSlots.drop(data, actions);
         }
         runHook(record);
     }
@@ -455,14 +455,14 @@ public final class LocalUpgrade {
     /// @throws IOException if the table files cannot be kept
     public void link(String primaryUrl) throws IOException, SQLException, InterruptedException {
         WorkFile work = work();
-        requireParked(work, ControlData.State.SHUT_DOWN_IN_RECOVERY);
-        Path next = emptyNext(work);
+        requireUnchangedSinceShutdown(work, ControlData.State.SHUT_DOWN_IN_RECOVERY);
+        Path next = createEmptyNewDirectories(work);
         beginBuilding(work);
         Volume wal = work.wal();
         if (wal != null) {
-            Trees.link(next.resolve("pg_wal"), wal.next());
+            UpgradeFileOperations.link(next.resolve("pg_wal"), wal.newData());
         }
-        Catalogs catalogs = new Catalogs(work);
+        CatalogBundle catalogs = new CatalogBundle(work);
         try (RemoteSession primary = logins().open(UpgradeCheck.source(logins(), primaryUrl))) {
             try (OutputStream file = catalogs.receive()) {
                 download(primary, file);
@@ -480,12 +480,12 @@ public final class LocalUpgrade {
                 throw new IOException("the primary no longer has WAL segment " + segment);
             }
         }
-        OwnFiles.carry(root, next);
+        UserFiles.carryOver(root, next);
         boolean _ =
                 DurableFiles.write(
                         next.resolve("standby.signal"), "", DurableFiles.permissionsIn(next));
 
-        built(work);
+        finishBuilding(work);
     }
 
     private static void download(RemoteSession primary, OutputStream out)
@@ -496,12 +496,12 @@ public final class LocalUpgrade {
             RemoteSession.Row row =
                     primary.row(
                             "SELECT pg_read_binary_file('%s', %s, %s, true)"
-                                    .formatted(Catalogs.FILE, offset, CHUNK));
+                                    .formatted(CatalogBundle.FILE, offset, CHUNK));
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
             if (row.get(0) == null) {
-                throw new IOException("the primary has no file " + Catalogs.FILE);
+                throw new IOException("the primary has no file " + CatalogBundle.FILE);
             }
             chunk = row.bytes(0);
             out.write(chunk);
@@ -509,12 +509,12 @@ public final class LocalUpgrade {
         } while (chunk.length == CHUNK);
     }
 
-    private Path emptyNext(WorkFile work) throws IOException {
+    private Path createEmptyNewDirectories(WorkFile work) throws IOException {
         new Swap(work, store()).discardNew();
         for (Volume volume : work.volumes()) {
-            Trees.create(volume.next(), root);
+            UpgradeFileOperations.create(volume.newData(), root);
         }
-        return work.data().next();
+        return work.data().newData();
     }
 
     /// Prepares to replace the old data with an empty directory, which the member then fills as
@@ -530,8 +530,8 @@ public final class LocalUpgrade {
             throw new IOException(unknown.get().text());
         }
         store().keepHostFiles();
-        emptyNext(work);
-        work.built(newId, "");
+        createEmptyNewDirectories(work);
+        work.recordNewData(newId, "");
         work.enter(Stage.SWAPPING);
     }
 
@@ -545,7 +545,7 @@ public final class LocalUpgrade {
     /// Commits a transaction that changes no data, without waiting for a standby.
     ///
     /// @return the WAL position after it
-    public String commit() throws SQLException, InterruptedException {
+    public String commitEmptyTransaction() throws SQLException, InterruptedException {
         try (Connection connection = Sql.open(logins().local())) {
             Sql.execute(connection, "SET synchronous_commit = local");
             // Replay reports the ends of records, so a position inside the commit record will do.
@@ -568,7 +568,7 @@ public final class LocalUpgrade {
     }
 
     /// Frees the space of old data whose table files the new version uses.
-    public void free() throws IOException {
+    public void freeOldData() throws IOException {
         new OldData(work(), store()).free();
     }
 
@@ -577,9 +577,9 @@ public final class LocalUpgrade {
     /// @param resumed whether the old version has run again since the upgrade. Old data that is
     ///   intact may then have the only copy of some commits, and is kept
     public void cleanUp(boolean resumed) throws IOException {
-        Catalogs.delete(root);
+        CatalogBundle.delete(root);
         WorkFile work = recorded();
-        if (work != null && resumed && new DataDirectory(work.data().old()).systemId() != null) {
+        if (work != null && resumed && new DataDirectory(work.data().oldData()).systemId() != null) {
             new OldData(work, store()).retire();
         } else if (work != null) {
             new OldData(work, store()).delete("the upgrade is finished");
@@ -590,7 +590,7 @@ public final class LocalUpgrade {
     /// Forgets the upgrade, so that the data directory can belong to another cluster, such as a restored backup.
     public void forget() throws IOException {
         WorkFile work = recorded();
-        ChosenPrograms.delete(Volume.at(root));
+        BinDirOverride.delete(Volume.at(root));
         if (work != null) {
             new OldData(work, store()).retire();
         }
@@ -601,22 +601,22 @@ public final class LocalUpgrade {
         WorkFile work = workFor(plan);
         Volume data = work.data();
         if (work.stage() != Stage.RECOVERING) {
-            String kept = KeptData.latestName(data, plan.id());
+            String kept = RolledBackData.latestName(data, plan.id());
             if (!work.stage().isUnchanged()
-                    || new DataDirectory(data.kept(kept)).systemId() == null) {
+                    || new DataDirectory(data.keptData(kept)).systemId() == null) {
                 throw new IOException(
-                        data.kept(kept) + " cannot take the place of the data directory");
+                        data.keptData(kept) + " cannot take the place of the data directory");
             }
-            work = WorkFile.of(data, plan, work.from().binDir(), KeptData.formerLinks(data, kept));
+            work = WorkFile.of(data, plan, work.from().binDir(), RolledBackData.formerLinks(data, kept));
             work.keptAs(kept);
             work.enter(Stage.RECOVERING);
         }
-        new KeptData(work, store()).bringBack();
+        new RolledBackData(work, store()).bringBack();
     }
 
     /// Kills the tools of an interrupted step, and the server that they run on the new data.
     public void killTools() throws IOException, InterruptedException {
-        Installation.kill(actions, Volume.at(root).work(), Volume.at(root).next());
+        Installation.kill(actions, Volume.at(root).workDirectory(), Volume.at(root).newData());
     }
 
     /// Kills what an earlier agent has left writing to the data directory, such as a clone.
@@ -653,7 +653,7 @@ public final class LocalUpgrade {
         }
         new Swap(work, store()).back();
         if (record.isLossless() && name.equals(record.successor())) {
-            announce(record);
+            prepareFirstStart(record);
         }
         work.remove(store());
     }

@@ -17,19 +17,19 @@ record OldData(WorkFile work, DataStore store) {
 
     private Path wal() throws IOException {
         Volume wal = work.wal();
-        return wal == null ? work.data().old().resolve("pg_wal") : wal.old();
+        return wal == null ? work.data().oldData().resolve("pg_wal") : wal.oldData();
     }
 
     /// Deletes what takes space in old data that cannot start again: its WAL, and its links to the
     /// table files, which would outlive a `DROP TABLE`.
     void free() throws IOException {
         saveUnarchived();
-        List<Path> tables = new ArrayList<>(List.of(work.data().old().resolve("base")));
+        List<Path> tables = new ArrayList<>(List.of(work.data().oldData().resolve("base")));
         for (Volume tablespace : work.tablespaces()) {
-            tables.add(tablespace.old());
-            tables.addAll(Trees.ofVersion(tablespace.path(), work.from().version()));
+            tables.add(tablespace.oldData());
+            tables.addAll(UpgradeFileOperations.ofVersion(tablespace.path(), work.from().version()));
         }
-        store.free(wal(), tables, "it cannot start again");
+        store.freeOldVersion(wal(), tables, "it cannot start again");
     }
 
     /// Moves unarchived WAL aside. The archive may belong to the new version by now, so only an operator can archive
@@ -39,7 +39,7 @@ record OldData(WorkFile work, DataStore store) {
         Path saved =
                 SideFile.OLD_VERSIONS_WAL.of(
                         Objects.requireNonNullElse(work.wal(), work.data()).path(), work.id());
-        Trees.moveInto(store, files, saved, wal(), "this WAL was not archived");
+        UpgradeFileOperations.moveInto(store, files, saved, wal(), "this WAL was not archived");
         if (!files.isEmpty()) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -55,12 +55,12 @@ record OldData(WorkFile work, DataStore store) {
                 System.Logger.Level.WARNING,
                 "Deleting the data of version {0} in {1}",
                 work.from().version(),
-                work.data().old());
+                work.data().oldData());
         List<Path> paths = new ArrayList<>();
         for (Volume tablespace : work.tablespaces()) {
-            paths.addAll(Trees.ofVersion(tablespace.path(), work.from().version()));
+            paths.addAll(UpgradeFileOperations.ofVersion(tablespace.path(), work.from().version()));
         }
-        work.volumes().forEach(volume -> paths.add(volume.old()));
+        work.volumes().forEach(volume -> paths.add(volume.oldData()));
         store.delete(Action.DELETE_OLD_VERSION, why, paths);
     }
 
@@ -70,19 +70,19 @@ record OldData(WorkFile work, DataStore store) {
         String why =
                 "the upgrade ends, but the old version may have commits that no other data has";
         String id = work.id();
-        while (Trees.exists(SideFile.RETIRED.of(work.data().path(), id))) {
+        while (UpgradeFileOperations.exists(SideFile.RETIRED.of(work.data().path(), id))) {
             id += "_";
         }
         for (Map.Entry<String, Path> link : work.links().entrySet()) {
             Volume volume = Volume.at(link.getValue());
-            store.move(volume.work(), SideFile.RETIRED.of(volume.path(), id), why);
-            Path moved = SideFile.RETIRED.of(volume.path(), id).resolve(volume.old().getFileName());
-            Path own = work.data().old().resolve(link.getKey());
-            if (Files.isSymbolicLink(own) && Trees.exists(moved)) {
-                Trees.link(own, moved);
+            store.move(volume.workDirectory(), SideFile.RETIRED.of(volume.path(), id), why);
+            Path moved = SideFile.RETIRED.of(volume.path(), id).resolve(volume.oldData().getFileName());
+            Path own = work.data().oldData().resolve(link.getKey());
+            if (Files.isSymbolicLink(own) && UpgradeFileOperations.exists(moved)) {
+                UpgradeFileOperations.link(own, moved);
             }
         }
-        store.move(work.data().work(), SideFile.RETIRED.of(work.data().path(), id), why);
+        store.move(work.data().workDirectory(), SideFile.RETIRED.of(work.data().path(), id), why);
         LOG.log(
                 System.Logger.Level.WARNING,
                 "What is left of version {0} is kept in {1}",

@@ -96,7 +96,7 @@ final class PgUpgrade {
             String noArchiver =
                     " -c archive_command="
                             + (data.version().atLeast(150_000) ? " -c archive_library=" : "");
-            String noTriggers = SessionOptions.againstTriggers(data.version().number(), true);
+            String noTriggers = SessionOptions.forLoginTriggers(data.version().number(), true);
             var _ =
                     run(
                             command(
@@ -143,12 +143,12 @@ final class PgUpgrade {
                     result.out(),
                     result.err());
             throw new IOException(
-                    "pg_upgrade failed: " + complaint(result.out() + result.err()) + details());
+                    "pg_upgrade failed: " + errorSummary(result.out() + result.err()) + details());
         }
         List<UpgradeWarning> warnings =
                 UpgradeWarning.parse(result.out() + result.err(), next.resolveSibling("."));
         warnings.forEach(warning ->
-                LOG.log(System.Logger.Level.WARNING, "pg_upgrade: {0}", warning.whole()));
+                LOG.log(System.Logger.Level.WARNING, "pg_upgrade: {0}", warning.fullText()));
         // The output directory contains a dump of the roles, with their passwords.
         FileTrees.delete(next.resolve(OUTPUT));
         return warnings;
@@ -156,7 +156,7 @@ final class PgUpgrade {
 
     /// Drops the lines of the steps that succeeded, and those that name files which will be
     /// deleted.
-    private String complaint(String output) {
+    private String errorSummary(String output) {
         return output.lines()
                 .map(String::strip)
                 .filter(line ->

@@ -37,7 +37,7 @@ final class Queries {
             throws SQLException {
         Map<String, List<String>> found = new TreeMap<>();
         for (String database : databases(server)) {
-            try (Connection connection = Sql.open(server.into(database))) {
+            try (Connection connection = Sql.open(server.withDatabase(database))) {
                 for (String value : column(connection, sql)) {
                     found.computeIfAbsent(value, _ -> new ArrayList<>()).add(database);
                 }

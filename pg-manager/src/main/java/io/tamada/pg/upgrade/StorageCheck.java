@@ -33,12 +33,12 @@ record StorageCheck(DataDirectory cluster, int from, int to, List<Finding> findi
     /// @param freeWalBytes what is left on the WAL's volume once the WAL has its full size
     record Space(long dataBytes, long freeBytes, long freeWalBytes) {}
 
-    private void problem(String says, String advice) {
-        findings.add(MemberCheck.BLOCKED.finding(says, advice));
+    private void problem(String message, String remedy) {
+        findings.add(MemberCheck.BLOCKED.finding(message, remedy));
     }
 
-    private void warning(String says, String advice) {
-        findings.add(MemberCheck.RISK.finding(says, advice));
+    private void warning(String message, String remedy) {
+        findings.add(MemberCheck.RISK.finding(message, remedy));
     }
 
     void checkDirectories() throws IOException {
@@ -53,7 +53,7 @@ record StorageCheck(DataDirectory cluster, int from, int to, List<Finding> findi
             } else if (link.getKey().equals("pg_wal")) {
                 requireReplaceable(volume);
             } else {
-                Trees.ofVersion(volume.path(), to == from ? 0 : to)
+                UpgradeFileOperations.ofVersion(volume.path(), to == from ? 0 : to)
                         .forEach(own -> problem(own + " already exists", "move it elsewhere"));
                 requireNoMountBelow(volume.path());
                 if (!canMoveOutOf(volume)) {
@@ -74,7 +74,7 @@ record StorageCheck(DataDirectory cluster, int from, int to, List<Finding> findi
             }
         }
         for (Path entry : DataDirectory.entries(data.path().resolve("pg_tblspc"))) {
-            if (Trees.isDirectory(entry)) {
+            if (UpgradeFileOperations.isDirectory(entry)) {
                 problem(entry + " is an in-place tablespace", MANUALLY);
             }
         }
@@ -82,9 +82,9 @@ record StorageCheck(DataDirectory cluster, int from, int to, List<Finding> findi
 
     private void requireReplaceable(Volume volume) throws IOException {
         requireNoMountBelow(volume.path());
-        if (Trees.exists(volume.work())) {
+        if (UpgradeFileOperations.exists(volume.workDirectory())) {
             problem(
-                    volume.work() + " is left from another upgrade",
+                    volume.workDirectory() + " is left from another upgrade",
                     "finish that upgrade, or move the directory elsewhere");
         } else if (!canMoveOutOf(volume)) {
             problem(

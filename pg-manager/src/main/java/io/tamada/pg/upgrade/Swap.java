@@ -38,10 +38,10 @@ final class Swap {
     /// [Stage#BUILDING] on.
     void discardNew() throws IOException {
         List<Path> paths = new ArrayList<>();
-        work.volumes().forEach(volume -> paths.add(volume.next()));
+        work.volumes().forEach(volume -> paths.add(volume.newData()));
         if (!work.stage().isUnchanged()) {
             for (Volume tablespace : work.tablespaces()) {
-                paths.addAll(Trees.ofVersion(tablespace.path(), work.to().version()));
+                paths.addAll(UpgradeFileOperations.ofVersion(tablespace.path(), work.to().version()));
             }
         }
         store.delete(Action.DELETE_NEW_VERSION, "no server has run on it", paths);
@@ -49,33 +49,33 @@ final class Swap {
 
     /// Puts the new data in place, and the old data aside.
     void forward() throws IOException {
-        if (work.isLinked() && Trees.exists(data.next())) {
+        if (work.isLinked() && UpgradeFileOperations.exists(data.newData())) {
             store.move(
                     data.path().resolve(RawControl.FILE),
                     data.path().resolve(RawControl.DISABLED),
                     FORWARD);
         }
         for (Volume volume : work.volumes()) {
-            if (Trees.exists(volume.next())) {
-                store.move(volume.path(), volume.old(), FORWARD);
-                store.move(volume.next(), volume.path(), FORWARD);
+            if (UpgradeFileOperations.exists(volume.newData())) {
+                store.move(volume.path(), volume.oldData(), FORWARD);
+                store.move(volume.newData(), volume.path(), FORWARD);
             }
         }
         Volume wal = work.wal();
         if (wal != null) {
-            pointWal(data.old(), wal.old());
+            pointWal(data.oldData(), wal.oldData());
             pointWal(data.path(), Objects.requireNonNull(work.links().get("pg_wal")));
         }
         for (Volume tablespace : work.tablespaces()) {
-            vacate(store, tablespace.path(), work.from().version(), tablespace.old());
+            moveOutOfTablespace(store, tablespace.path(), work.from().version(), tablespace.oldData());
         }
-        use(work.to(), work.newId());
+        switchTo(work.to(), work.newId());
         work.enter(Stage.SWAPPED);
     }
 
     static void pointWal(Path dataDirectory, Path wal) throws IOException {
         if (Files.isSymbolicLink(dataDirectory.resolve("pg_wal"))) {
-            Trees.link(dataDirectory.resolve("pg_wal"), wal);
+            UpgradeFileOperations.link(dataDirectory.resolve("pg_wal"), wal);
         }
     }
 
@@ -83,11 +83,11 @@ final class Swap {
     /// That is impossible if the location is a mount point.
     ///
     /// @return false if the subdirectory could not be moved
-    static boolean vacate(DataStore store, Path location, int version, Path aside)
+    static boolean moveOutOfTablespace(DataStore store, Path location, int version, Path aside)
             throws IOException {
-        List<Path> own = Trees.ofVersion(location, version);
+        List<Path> own = UpgradeFileOperations.ofVersion(location, version);
         try {
-            Trees.moveInto(store, own, aside, location, "a clone needs the location empty");
+            UpgradeFileOperations.moveInto(store, own, aside, location, "a clone needs the location empty");
             return true;
         } catch (FileSystemException e) {
             LOG.log(
@@ -101,9 +101,9 @@ final class Swap {
 
     /// Records the binaries to use, and forgets the previous server, so that the agent and the lease guard treat the
     /// next one as new.
-    private void use(UpgradeRecord.Programs programs, @Nullable SystemId cluster)
+    private void switchTo(UpgradeRecord.Programs programs, @Nullable SystemId cluster)
             throws IOException {
-        ChosenPrograms.write(data, programs, work.to().version(), cluster);
+        BinDirOverride.write(data, programs, work.to().version(), cluster);
         ServerRecord.forget(store.directory().root());
         // A clone keeps the WAL and the tablespaces where they were.
         store.keepOnlyLinks(Integer.toString(programs.version()), work.links());
@@ -117,27 +117,27 @@ final class Swap {
             return;
         }
         if (work.stage() == Stage.RECOVERING) {
-            new KeptData(work, store).bringBack();
+            new RolledBackData(work, store).bringBack();
         }
         if (work.stage() == Stage.SWAPPING) {
             forward();
         }
         if (work.stage() == Stage.SWAPPED || work.stage() == Stage.JOINED) {
             work.keepsNew(work.isStarted() || !work.isLinked());
-            work.keptAs(KeptData.freeName(data, work.id()));
+            work.keptAs(RolledBackData.freeName(data, work.id()));
             work.enter(Stage.LEAVING);
         }
         if (work.stage() == Stage.LEAVING) {
             for (Volume volume : work.volumes()) {
-                Trees.create(volume.work(), volume.path());
-                if (!Trees.exists(volume.next())) {
-                    store.move(volume.path(), volume.next(), BACK);
+                UpgradeFileOperations.create(volume.workDirectory(), volume.path());
+                if (!UpgradeFileOperations.exists(volume.newData())) {
+                    store.move(volume.path(), volume.newData(), BACK);
                 }
             }
         }
         work.enter(Stage.RESTORING);
         if (work.keepsNew()) {
-            new KeptData(work, store).keep();
+            new RolledBackData(work, store).keep();
         } else {
             discardNew();
         }
@@ -147,25 +147,25 @@ final class Swap {
             restoreOld();
         }
         for (Volume volume : work.volumes()) {
-            Trees.create(volume.path(), volume.work());
+            UpgradeFileOperations.create(volume.path(), volume.workDirectory());
         }
-        use(work.from(), work.oldId());
+        switchTo(work.from(), work.oldId());
     }
 
     private void restoreOld() throws IOException {
         for (Volume volume : work.volumes()) {
-            store.move(volume.old(), volume.path(), BACK);
+            store.move(volume.oldData(), volume.path(), BACK);
         }
         Path wal = work.links().get("pg_wal");
         if (wal != null) {
             pointWal(data.path(), wal);
         }
         for (Volume tablespace : work.tablespaces()) {
-            Trees.moveInto(
+            UpgradeFileOperations.moveInto(
                     store,
-                    DataDirectory.entries(tablespace.old()),
+                    DataDirectory.entries(tablespace.oldData()),
                     tablespace.path(),
-                    tablespace.old(),
+                    tablespace.oldData(),
                     BACK);
         }
         store.move(

@@ -112,7 +112,7 @@ final class UpgradeCheck {
         this.hasHook = hasHook;
     }
 
-    private interface Part {
+    private interface CheckStep {
         void run() throws IOException, SQLException, InterruptedException;
     }
 
@@ -168,7 +168,7 @@ final class UpgradeCheck {
         return logins.local().withTimeout(Queries.TIMEOUT);
     }
 
-    private void attempt(String failure, Part part) throws InterruptedException {
+    private void attempt(String failure, CheckStep part) throws InterruptedException {
         try {
             part.run();
         } catch (SQLException e) {
@@ -178,12 +178,12 @@ final class UpgradeCheck {
         }
     }
 
-    private void problem(String says, String advice) {
-        findings.add(MemberCheck.BLOCKED.finding(says, advice));
+    private void problem(String message, String remedy) {
+        findings.add(MemberCheck.BLOCKED.finding(message, remedy));
     }
 
-    private void warning(String says, String advice) {
-        findings.add(MemberCheck.RISK.finding(says, advice));
+    private void warning(String message, String remedy) {
+        findings.add(MemberCheck.RISK.finding(message, remedy));
     }
 
     private void checkPrograms() throws InterruptedException {
@@ -262,7 +262,7 @@ final class UpgradeCheck {
                                         + name
                                         + "' streams from this cluster but is not a member, and will stop",
                                 "recreate standby clusters and WAL receivers afterwards"));
-        if (!hasHook && !NewCluster.setting(server, "archive_mode").equals("off")) {
+        if (!hasHook && !UpgradeTargetCluster.setting(server, "archive_mode").equals("off")) {
             problem(
                     "the new version would archive its WAL into the archive of the old one",
                     "set postgresql.post_upgrade to a command that prepares the archive, or to /bin/true if it needs none");
@@ -270,7 +270,7 @@ final class UpgradeCheck {
     }
 
     private static MemberCheck.SyncNeed syncNeed(Connection server) throws SQLException {
-        String names = NewCluster.setting(server, "synchronous_standby_names");
+        String names = UpgradeTargetCluster.setting(server, "synchronous_standby_names");
         Matcher count = SYNC_COUNT.matcher(names);
         return new MemberCheck.SyncNeed(
                 names.isBlank() ? 0 : count.lookingAt() ? Integer.parseInt(count.group(1)) : 1,
@@ -281,7 +281,7 @@ final class UpgradeCheck {
 
     private void checkArchiver(Connection server, boolean primary)
             throws IOException, SQLException {
-        String mode = NewCluster.setting(server, "archive_mode");
+        String mode = UpgradeTargetCluster.setting(server, "archive_mode");
         int waiting = mode.equals("off") ? 0 : ArchiveBacklog.files(cluster.walDirectory()).size();
         boolean fails =
                 waiting > 0
@@ -314,7 +314,7 @@ final class UpgradeCheck {
 
     /// Percona documents that plain `pg_upgrade` corrupts such a cluster.
     private void checkEncryption(Connection server) throws SQLException {
-        if (NewCluster.setting(server, "shared_preload_libraries").contains("pg_tde")) {
+        if (UpgradeTargetCluster.setting(server, "shared_preload_libraries").contains("pg_tde")) {
             problem(
                     "the cluster uses pg_tde, whose encrypted data pg_upgrade would corrupt",
                     "use the upgrade procedure of pg_tde");
@@ -325,7 +325,7 @@ final class UpgradeCheck {
     /// changed.
     private void checkSpool() throws IOException, InterruptedException {
         int waiting =
-                Archive.missedInSpool(
+                Archive.countNeededInSpool(
                         cluster,
                         new ControlFile(
                                 cluster, new Binaries(() -> settings), new CommandRunner()));
@@ -356,7 +356,7 @@ final class UpgradeCheck {
 
     private String whyClone(Connection server, String leaderUrl) throws IOException, SQLException {
         delayed =
-                !NewCluster.setting(server, "recovery_min_apply_delay").equals("0")
+                !UpgradeTargetCluster.setting(server, "recovery_min_apply_delay").equals("0")
                         || "t".equals(Sql.one(server, "SELECT pg_is_wal_replay_paused()"));
         if (delayed) {
             return "its WAL replay is delayed or paused";
@@ -381,7 +381,7 @@ final class UpgradeCheck {
 
     static void removeScratch(Actions actions, Volume data)
             throws IOException, InterruptedException {
-        if (Trees.exists(scratch(data))) {
+        if (UpgradeFileOperations.exists(scratch(data))) {
             Installation.kill(actions, scratch(data), scratch(data).resolve("new"));
             FileTrees.delete(scratch(data));
         }
@@ -391,10 +391,10 @@ final class UpgradeCheck {
             throws IOException, SQLException, InterruptedException {
         Volume data = Volume.at(cluster.root());
         removeScratch(actions, data);
-        Path next = Trees.create(scratch(data), data.path()).resolve("new");
+        Path next = UpgradeFileOperations.create(scratch(data), data.path()).resolve("new");
         try (ScratchDirectory temporary = ScratchDirectory.create("tamada-")) {
             Path sockets = temporary.path();
-            String user = NewCluster.create(settings, server, target(), next, null, false);
+            String user = UpgradeTargetCluster.create(settings, server, target(), next, null, false);
             progress.accept("checking the extensions");
             attempt(
                     "the extensions cannot be checked",
@@ -405,14 +405,14 @@ final class UpgradeCheck {
                                     List.of("--shared_preload_libraries="),
                                     () -> checkExtensions(databases, sockets, user)));
             progress.accept("running pg_upgrade --check");
-            attempt("the data is not compatible", () -> checkData(next, user, primary));
+            attempt("the data is not compatible", () -> runPgUpgradeCheck(next, user, primary));
             if (primary) {
                 checkSchema(next, sockets, user);
             }
             attempt(
                     "version " + to + " does not start with this member's configuration",
                     () -> {
-                        OwnFiles.carry(data.path(), next);
+                        UserFiles.carryOver(data.path(), next);
                         whileRunning(
                                 next,
                                 sockets,
@@ -427,7 +427,7 @@ final class UpgradeCheck {
     }
 
     /// The standbys have the same catalogs as the primary, and so the same warnings.
-    private void checkData(Path next, String user, boolean primary)
+    private void runPgUpgradeCheck(Path next, String user, boolean primary)
             throws IOException, InterruptedException {
         List<UpgradeWarning> warnings =
                 new PgUpgrade(settings, logins, old.binDir(), programs, next, user).check();
@@ -488,7 +488,7 @@ final class UpgradeCheck {
     }
 
     /// Runs a step while a temporary server is up. That server shares no address, archive or log with the real one.
-    private void whileRunning(Path data, Path sockets, List<String> options, Part part)
+    private void whileRunning(Path data, Path sockets, List<String> options, CheckStep part)
             throws IOException, SQLException, InterruptedException {
         Path log = data.resolveSibling("server.log");
         Files.deleteIfExists(log);
@@ -532,7 +532,7 @@ final class UpgradeCheck {
             part.run();
         } finally {
             if (server != null && server.signal(Signal.INT)) {
-                boolean _ = server.awaitExit(Binaries.QUICK);
+                boolean _ = server.awaitExit(Binaries.SHORT_TIMEOUT);
             }
         }
     }

@@ -80,7 +80,7 @@ record UpgradeWarning(String text, String report, List<String> objects) {
     }
 
     /// Returns the warning with all its objects, for the log.
-    String whole() {
+    String fullText() {
         return text + (objects.isEmpty() ? "" : "\n" + String.join("\n", objects));
     }
 

@@ -26,20 +26,20 @@ record Volume(Path path) {
         return new Volume(path);
     }
 
-    Path work() {
+    Path workDirectory() {
         return SideFile.UPGRADE_WORK.of(path);
     }
 
-    Path next() {
-        return work().resolve("new");
+    Path newData() {
+        return workDirectory().resolve("new");
     }
 
-    Path old() {
-        return work().resolve("old");
+    Path oldData() {
+        return workDirectory().resolve("old");
     }
 
     /// Where a rollback keeps the upgraded data.
-    Path kept(String id) {
+    Path keptData(String id) {
         return SideFile.ROLLED_BACK.of(path, id);
     }
 }

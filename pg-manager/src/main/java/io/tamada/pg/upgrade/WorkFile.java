@@ -41,7 +41,7 @@ final class WorkFile {
     }
 
     private static Path path(Volume data) {
-        return data.work().resolve("state");
+        return data.workDirectory().resolve("state");
     }
 
     /// Returns null if there is no record.
@@ -78,7 +78,7 @@ final class WorkFile {
         values.setProperty("stage", stage.name());
         StringWriter text = new StringWriter();
         values.store(text, "Major upgrade of " + data.path() + " by Tamada.");
-        Trees.create(data.work(), data.path());
+        UpgradeFileOperations.create(data.workDirectory(), data.path());
         boolean _ = DurableFiles.write(path(data), text.toString(), DurableFiles.OWNER_ONLY);
     }
 
@@ -89,7 +89,7 @@ final class WorkFile {
             deleteWork(store, volume);
         }
         for (Volume volume : volumes()) {
-            store.delete(Action.DELETE_UPGRADE_WORK, ENDED, List.of(volume.next(), volume.old()));
+            store.delete(Action.DELETE_UPGRADE_WORK, ENDED, List.of(volume.newData(), volume.oldData()));
         }
         for (Volume volume : volumes().reversed()) {
             deleteWork(store, volume);
@@ -97,9 +97,9 @@ final class WorkFile {
     }
 
     private static void deleteWork(DataStore store, Volume volume) throws IOException {
-        if (Trees.exists(volume.work())) {
-            store.delete(Action.DELETE_UPGRADE_WORK, ENDED, List.of(volume.work()));
-            DurableFiles.sync(volume.work().resolveSibling("."));
+        if (UpgradeFileOperations.exists(volume.workDirectory())) {
+            store.delete(Action.DELETE_UPGRADE_WORK, ENDED, List.of(volume.workDirectory()));
+            DurableFiles.sync(volume.workDirectory().resolveSibling("."));
         }
     }
 
@@ -183,7 +183,7 @@ final class WorkFile {
     /// Describes the new data once it is complete.
     ///
     /// @param control a copy of its control file; empty for a directory that a clone will fill
-    void built(@Nullable SystemId id, String control) {
+    void recordNewData(@Nullable SystemId id, String control) {
         set("new_system_id", id);
         set("control", control);
     }

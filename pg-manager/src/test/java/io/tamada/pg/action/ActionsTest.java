@@ -20,7 +20,7 @@ class ActionsTest {
     }
 
     @Test
-    void theJournalGetsWhatWasAffectedAndWhy() {
+    void the_journal_gets_what_was_affected_and_why() {
         var _ =
                 actions(false)
                         .perform(Action.DROP_SLOT, "nobody needs it", () -> List.of("a", "b"));
@@ -36,7 +36,7 @@ class ActionsTest {
     }
 
     @Test
-    void aPauseWithholdsOnlyWhatItForbids() {
+    void a_pause_skips_only_the_actions_that_it_forbids() {
         List<Action> ran = new ArrayList<>();
         for (Action action : List.of(Action.DROP_SLOT, Action.KILL_SERVER)) {
             var _ =
@@ -55,7 +55,7 @@ class ActionsTest {
     }
 
     @Test
-    void aFailureReachesTheCallerAndTheJournal() {
+    void a_failure_reaches_the_caller_and_the_journal() {
         Effect<IOException> failing =
                 () -> {
                     throw new IOException("read-only file system");

@@ -126,7 +126,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"9.6", "18"})
-    void aFormerPrimaryKeepsItsBacklogUntilItIsDelivered(String major) throws IOException {
+    void a_former_primary_keeps_its_backlog_until_it_is_delivered(String major) throws IOException {
         programs = UnpackedServer.settings(major);
         TestServer one = archiving("one");
         TestServer two = archiving("two");
@@ -162,7 +162,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(booleans = {true, false})
-    void theBacklogSurvivesARewindOrANewClone(boolean rewinds) throws IOException {
+    void the_backlog_survives_a_rewind_or_a_new_clone(boolean rewinds) throws IOException {
         TestServer one = archiving("one");
         TestServer two = archiving("two");
         one.bootstrap(two);
@@ -196,7 +196,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(booleans = {false, true})
-    void aSlowCommandIsStoppedOnlyIfSomethingWaitsForIt(boolean agentStops) throws Exception {
+    void a_slow_command_is_stopped_only_if_something_waits_for_it(boolean agentStops) throws Exception {
         Path begun = folder.resolve("begun");
         Path gate = folder.resolve("gate");
         Files.createDirectory(archive());
@@ -240,7 +240,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
-    void theWalOfAPromotionWithoutTheLeaseIsNotKeptForTheArchive() throws Exception {
+    void the_wal_of_a_promotion_without_the_lease_is_not_kept_for_the_archive() throws Exception {
         TestServer one = archiving("one");
         TestServer two = archiving("two");
         one.bootstrap(two);
@@ -259,7 +259,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
-    void crashRecoveryNeitherWaitsForTheArchiveNorRepeatsIt() throws IOException {
+    void crash_recovery_neither_waits_for_the_archive_nor_repeats_it() throws IOException {
         TestServer one = archiving("one");
         Files.createDirectory(archive());
         one.bootstrap();
@@ -278,7 +278,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
-    void aPrimaryReportsAHoleAndAForeignTimelineInTheArchive() throws IOException {
+    void a_primary_reports_a_gap_and_a_foreign_timeline_in_the_archive() throws IOException {
         TestServer one = archiving("one");
         TestServer two = archiving("two");
         Path asked = Files.createFile(folder.resolve("asked"));
@@ -300,7 +300,7 @@ class ArchiveDeliveryTest extends ServerFixture {
         promote(two);
         awaitArchived(two, fill(two, 1));
         ManualTime time = new ManualTime();
-        ArchiveCheck check = TestArchive.check(two, time);
+        ArchiveGapCheck check = TestArchive.check(two, time);
         BiFunction<LocalPostgres, Integer, List<Finding>> problems =
                 (seen, confirmed) -> {
                     time.advance(Duration.ofHours(1));
@@ -339,7 +339,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
-    void theSegmentInWhichAStreamBrokeDoesNotBlockTheArchiverAfterAPromotion() throws IOException {
+    void the_segment_in_which_a_stream_broke_does_not_block_the_archiver_after_a_promotion() throws IOException {
         TestServer one = archiving("one");
         TestServer two = archiving("two");
         TestServer three = archiving("three");
@@ -374,7 +374,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
-    void aPlaceholderThatTheArchiveRefusesBlocksNothing() throws IOException {
+    void a_placeholder_that_the_archive_refuses_blocks_nothing() throws IOException {
         TestServer one = archiving("one");
         Files.writeString(
                 Files.createDirectory(archive()).resolve("00000002.history"),
@@ -400,7 +400,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"9.6", "18"})
-    void aRestartAndASwitchoverDoNotWaitForASlowArchive(String major) {
+    void a_restart_and_a_switchover_do_not_wait_for_a_slow_archive(String major) {
         programs = UnpackedServer.settings(major);
         TestServer one =
                 server(
@@ -429,7 +429,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     /// A server that is killed while it flushes a segment leaves it like this.
     @ParameterizedTest
     @ValueSource(strings = {"restart", "promotion", "rejoin"})
-    void aSegmentThatACrashLeftUnmarkedIsArchived(String next) throws IOException {
+    void a_segment_that_a_crash_left_unmarked_is_archived(String next) throws IOException {
         TestServer one = archiving("one");
         TestServer two = archiving("two");
         one.bootstrap(two);
@@ -460,7 +460,7 @@ class ArchiveDeliveryTest extends ServerFixture {
 
     /// The fork point is then inside a complete segment, and yet no rewind is needed.
     @Test
-    void aSegmentThatEndsWithinARecordDoesNotKeepAllWalForGood() throws IOException {
+    void a_segment_that_ends_within_a_record_does_not_keep_all_wal_for_good() throws IOException {
         TestServer one = archiving("one");
         TestServer two = archiving("two");
         one.bootstrap(two);
@@ -482,7 +482,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
-    void anUnmarkedSegmentThatEndsWithinARecordIsArchived() throws IOException {
+    void an_unmarked_segment_that_ends_within_a_record_is_archived() throws IOException {
         TestServer one = archiving("one");
         one.bootstrap();
         String last = IncompleteWal.crash(one);
@@ -498,7 +498,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
-    void anEarlierSwitchoverDoesNotReleaseAbandonedWalWhenTheAgentStops() throws Exception {
+    void an_earlier_switchover_does_not_release_abandoned_wal_when_the_agent_stops() throws Exception {
         Files.createDirectory(archive());
         TestServer one = archiving("one");
         TestServer two = archiving("two");
@@ -522,7 +522,7 @@ class ArchiveDeliveryTest extends ServerFixture {
     }
 
     @Test
-    void aHungCommandThatDelaysAReplacementIsKilledAndRecorded() throws Exception {
+    void a_hung_command_that_delays_a_replacement_is_killed_and_recorded() throws Exception {
         String command =
                 "if [ -e %1$s/%%f.slow ]; then touch %1$s/hangs; sleep 600; fi; cp %%p %1$s/%%f"
                         .formatted(folder);
@@ -545,14 +545,14 @@ class ArchiveDeliveryTest extends ServerFixture {
         try (Archive archive = TestArchive.of(site, new ManualTime())) {
             archive.maintain(primary, () -> {});
             TestServer.awaitTrue("the command", () -> Files.exists(folder.resolve("hangs")));
-            assertThat(archive.excluding(TaskResult::success).succeeded()).isTrue();
+            assertThat(archive.withDeliverySuspended(TaskResult::success).succeeded()).isTrue();
         }
 
         assertThat(journal).extracting(ServerAction::id).containsOnly("kill_delivery");
     }
 
     @Test
-    void savedWalRaisesAnAlarmOnlyIfItsMemberFailsToRejoin()
+    void saved_wal_raises_an_alarm_only_if_its_member_fails_to_rejoin()
             throws IOException, InterruptedException {
         TestServer one = archiving("one");
         one.bootstrap();

@@ -44,7 +44,7 @@ class ArchiveHelpersTest extends ServerFixture {
     }
 
     @Test
-    void aStoppingAgentDeliversItsBacklogOrSaysThatItCouldNot() throws Exception {
+    void a_stopping_agent_delivers_its_backlog_or_says_that_it_could_not() throws Exception {
         TestServer one = archiving("one");
         TestServer two = archiving("two");
         one.bootstrap(two);
@@ -70,7 +70,7 @@ class ArchiveHelpersTest extends ServerFixture {
     }
 
     @Test
-    void aSnapshotOfAnotherMemberHasNoBacklog() throws Exception {
+    void a_snapshot_of_another_member_has_no_backlog() throws Exception {
         TestServer one = archiving("one");
         TestServer copy = archiving("copy");
         one.bootstrap();
@@ -92,7 +92,7 @@ class ArchiveHelpersTest extends ServerFixture {
     }
 
     @Test
-    void aReinitArchivesWhatItCannotCopy() throws IOException {
+    void a_reinit_archives_what_it_cannot_copy() throws IOException {
         TestServer one = archiving("one");
         TestServer two = archiving("two");
         one.bootstrap(two);
@@ -109,7 +109,7 @@ class ArchiveHelpersTest extends ServerFixture {
     }
 
     @Test
-    void aLookIntoTheArchiveLeavesNoPrefetchRunning() throws Exception {
+    void an_archive_lookup_leaves_no_prefetch_running() throws Exception {
         TestServer one = server("one");
         Files.createDirectories(one.data());
         Path pid = folder.resolve("pid");

@@ -9,9 +9,9 @@ import io.tamada.ha.model.SystemId;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.TimelineHistory;
 import io.tamada.ha.port.ArchiveNeed;
-import io.tamada.pg.archive.ArchivePlan.Answer;
-import io.tamada.pg.archive.ArchivePlan.Course;
-import io.tamada.pg.archive.ArchivePlan.Fate;
+import io.tamada.pg.archive.ArchivePlan.ArchiveLookup;
+import io.tamada.pg.archive.ArchivePlan.ClusterTimelines;
+import io.tamada.pg.archive.ArchivePlan.FileDisposition;
 import io.tamada.pg.archive.ArchivePlan.Request;
 import io.tamada.pg.archive.ArchivePlan.Standby;
 import io.tamada.pg.archive.ArchivePlan.Step;
@@ -73,7 +73,7 @@ class ArchivePlanTest {
         "upstream paused, 600000",
         "copy paused, 600000"
     })
-    void aStandbyWaitsForASilentArchiveByWhatElseItHas(String situation, long millis) {
+    void the_wait_of_a_standby_for_an_unresponsive_archive_depends_on_its_other_wal_sources(String situation, long millis) {
         Set<String> is = Set.of(situation.split(" "));
         var _ = plan.observe(standby(is.contains("own-wal") ? 0 : 100, 100, null));
         if (is.contains("promoting") || is.contains("promoted-before")) {
@@ -96,7 +96,7 @@ class ArchivePlanTest {
 
     @ParameterizedTest(name = "{0}: {1} ms")
     @CsvSource({"down up, 2000", "up down up, 2000", "down down, 64000", "up up, 64000"})
-    void aGrownLimitStartsAgainOnlyWhenTheUpstreamReturns(String answers, long millis) {
+    void an_increased_timeout_is_reset_only_when_the_upstream_returns(String answers, long millis) {
         var standby = new Standby(false, true, false, false, false);
         LongUnaryOperator waitedFor =
                 process -> {
@@ -104,13 +104,13 @@ class ArchivePlanTest {
                     long begun = process * FOREVER * MILLI;
                     return waited(now -> plan.next(request, standby, begun + now));
                 };
-        plan.follows();
-        assertThat(plan.triesUpstream(false)).isFalse();
+        plan.upstreamChanged();
+        assertThat(plan.shouldProbeUpstream(false)).isFalse();
         assertThat(LongStream.range(0, 5).map(waitedFor))
                 .containsExactly(2000L, 4000L, 8000L, 16_000L, 32_000L);
-        assertThat(plan.triesUpstream(false)).isTrue();
+        assertThat(plan.shouldProbeUpstream(false)).isTrue();
 
-        Stream.of(answers.split(" ")).forEach(answer -> plan.upstreamTried(answer.equals("up")));
+        Stream.of(answers.split(" ")).forEach(answer -> plan.upstreamProbed(answer.equals("up")));
 
         assertThat(waitedFor.applyAsLong(5)).isEqualTo(millis);
     }
@@ -131,7 +131,7 @@ class ArchivePlanTest {
         "200, 100, , false, true",
         "0, 100, , false, true"
     })
-    void requestsAreWatchedOnlyIfTheyKeepTheStandbyFromSomething(
+    void restore_command_is_watched_only_if_it_can_block_other_progress(
             long received,
             long replayed,
             @Nullable String stream,
@@ -140,12 +140,12 @@ class ArchivePlanTest {
         plan.launched();
         var _ = plan.observe(standby(received, replayed, stream));
 
-        assertThat(plan.watches(hasUpstream, 0)).isEqualTo(watched);
+        assertThat(plan.shouldWatch(hasUpstream, 0)).isEqualTo(watched);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aSeriesOfRequestsThatAreGivenUpIsReportedOnce(boolean hasCopies) {
+    void a_series_of_requests_that_are_given_up_is_reported_once(boolean hasCopies) {
         var standby = new Standby(false, true, false, false, false);
         List<Boolean> firsts = new ArrayList<>();
         for (long now = 0; firsts.size() < 20; now += 100 * MILLI) {
@@ -167,18 +167,18 @@ class ArchivePlanTest {
         "LATEST_COMMITS, 0, 10000",
         "UNKNOWN, 0, 600000"
     })
-    void aPromotionWaitsForASilentArchiveByWhatItMayLose(
+    void the_wait_of_a_promotion_for_an_unresponsive_archive_depends_on_the_wal_at_risk(
             ArchiveNeed need, long latency, long millis) {
         var promotion = plan.beginPromotion(need, Duration.ofMillis(latency), -FOREVER * MILLI);
-        promotion.ordered(REPLAYED, 0);
+        promotion.promotionRequested(REPLAYED, 0);
 
         assertThat(waited(now -> promotion.next(REPLAYED, now))).isEqualTo(millis);
     }
 
     @Test
-    void aPromotionWaitsWhileTheArchiveDeliversAndThenGivesUpEveryRequest() {
+    void a_promotion_waits_while_the_archive_delivers_and_then_gives_up_every_request() {
         var promotion = plan.beginPromotion(ArchiveNeed.LATEST_COMMITS, Duration.ZERO, 0);
-        promotion.ordered(REPLAYED, 0);
+        promotion.promotionRequested(REPLAYED, 0);
 
         assertThat(waited(now -> promotion.next(Lsn.of(Math.min(now, 60_000 * MILLI)), now)))
                 .isEqualTo(70_000);
@@ -194,7 +194,7 @@ class ArchivePlanTest {
         "UNKNOWN, 1000, 9999, true",
         "UNKNOWN, 1000, 10000, false"
     })
-    void aLaterTimelineIsAwaitedForOneRoundOfRequests(
+    void a_later_timeline_is_awaited_for_one_round_of_requests(
             ArchiveNeed need, long latency, long still, boolean awaited) {
         var promotion = plan.beginPromotion(need, Duration.ofMillis(latency), 0);
         var _ = promotion.mayDeliver(REPLAYED, 0);
@@ -225,18 +225,18 @@ class ArchivePlanTest {
         "00000003.history, placeholder, ARCHIVED, discard",
         "00000005.history, placeholder, MISSING, keep"
     })
-    void aFileIsDeliveredOnlyIfItCannotMisleadARecovery(
-            String name, @Nullable String flag, Answer answer, String expected) {
+    void a_file_is_delivered_only_if_it_cannot_mislead_a_recovery(
+            String name, @Nullable String flag, ArchiveLookup answer, String expected) {
         var history = new TimelineHistory(List.of(end(1, 5 * SIZE + 100), end(2, 9 * SIZE)));
-        var course = new Course(4, history, SIZE, "handed-over".equals(flag));
+        var course = new ClusterTimelines(4, history, SIZE, "handed-over".equals(flag));
 
-        assertThat(ArchivePlan.fate(name, "placeholder".equals(flag), course, answer))
+        assertThat(ArchivePlan.disposition(name, "placeholder".equals(flag), course, answer))
                 .isEqualTo(
                         switch (expected) {
-                            case "deliver" -> new Fate.Deliver();
-                            case "keep" -> new Fate.Keep();
-                            case "discard" -> new Fate.Discard();
-                            default -> new Fate.Ask(expected);
+                            case "deliver" -> new FileDisposition.Deliver();
+                            case "keep" -> new FileDisposition.Keep();
+                            case "discard" -> new FileDisposition.Discard();
+                            default -> new FileDisposition.Ask(expected);
                         });
     }
 

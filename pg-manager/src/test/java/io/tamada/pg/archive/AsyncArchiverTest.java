@@ -130,7 +130,7 @@ class AsyncArchiverTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void abandonedWalWaitsForItsReplacementAndIsThenDelivered(boolean async) throws Exception {
+    void abandoned_wal_waits_for_its_replacement_and_is_then_delivered(boolean async) throws Exception {
         TestServer one = archiving("one", async, "lz4");
         TestServer two = archiving("two", async, "lz4");
         bootstrap(one, two);
@@ -156,7 +156,7 @@ class AsyncArchiverTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aCopyBesideTheDataDirectoryIsDelivered(boolean async) throws Exception {
+    void a_copy_beside_the_data_directory_is_delivered(boolean async) throws Exception {
         TestServer one = archiving("one", async, "lz4");
         bootstrap(one);
         String segment = fill(one);
@@ -177,7 +177,7 @@ class AsyncArchiverTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theSegmentWithTheShutdownCheckpointIsDelivered(boolean async) throws Exception {
+    void the_segment_with_the_shutdown_checkpoint_is_delivered(boolean async) throws Exception {
         TestServer one = archiving("one", async, "lz4");
         bootstrap(one);
         createStanza();
@@ -191,7 +191,7 @@ class AsyncArchiverTest extends ServerFixture {
     /// `pg_rewind` empties each segment that the source has too, and fills it again later.
     @Test
     @Tag("full")
-    void noWorkerReadsTheWalDuringARewind() throws Exception {
+    void no_worker_reads_the_wal_during_a_rewind() throws Exception {
         TestServer one = archiving("one", true, "bz2");
         TestServer two = archiving("two", true, "bz2");
         bootstrap(one, two);

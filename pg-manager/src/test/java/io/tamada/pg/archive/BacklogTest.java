@@ -25,7 +25,7 @@ class BacklogTest {
     }
 
     @Test
-    void aListPastTheLimitsOfOtherFilesIsRead() throws IOException {
+    void a_backlog_larger_than_the_size_limit_of_other_files_is_read() throws IOException {
         List<String> names =
                 IntStream.range(0, 170_000)
                         .mapToObj(
@@ -41,7 +41,7 @@ class BacklogTest {
     }
 
     @Test
-    void aHugeDamagedListKeepsTheWal() throws IOException {
+    void a_huge_damaged_list_keeps_the_wal() throws IOException {
         Backlog backlog = of("one");
         try (RandomAccessFile sparse = new RandomAccessFile(backlog.file().toFile(), "rw")) {
             sparse.setLength(3L << 30);

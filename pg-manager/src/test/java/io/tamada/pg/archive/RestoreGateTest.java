@@ -62,7 +62,7 @@ class RestoreGateTest {
     private int run(String command, String name, String target) throws Exception {
         Files.deleteIfExists(data.resolve(target));
         return new ProcessBuilder(
-                        "/bin/sh", "-c", ArchiveCommands.fill(gate.wrap(command), name, target))
+                        "/bin/sh", "-c", ArchiveCommands.expandPlaceholders(gate.wrap(command), name, target))
                 .directory(data.toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start()
@@ -89,7 +89,7 @@ class RestoreGateTest {
         "1048570, 1048576, false, true",
         "0, 100, false, true"
     })
-    void theArchivesFileIsRefusedIfItHasLessWal(int own, int theirs, boolean recycled, boolean used)
+    void the_archives_file_is_refused_if_it_has_less_wal(int own, int theirs, boolean recycled, boolean used)
             throws Exception {
         Files.write(data.resolve("pg_wal").resolve(SEGMENT), segment(START, own, true));
         Files.write(archive.resolve(SEGMENT), segment(START, theirs, recycled));
@@ -98,7 +98,7 @@ class RestoreGateTest {
     }
 
     @Test
-    void aDamagedSegmentIsReplacedAtTheFirstRequest() throws Exception {
+    void a_damaged_segment_is_replaced_at_the_first_request() throws Exception {
         byte[] damaged = segment(START, SIZE, false);
         damaged[30_000]++;
         Files.write(data.resolve("pg_wal").resolve(SEGMENT), damaged);
@@ -110,7 +110,7 @@ class RestoreGateTest {
     }
 
     @Test
-    void theSegmentOfAParentTimelineEndsAtTheFork() throws Exception {
+    void the_segment_of_a_parent_timeline_ends_at_the_fork() throws Exception {
         byte[] abandoned = segment(START, SIZE, false);
         Files.write(archive.resolve(SEGMENT), abandoned);
         Files.write(archive.resolve("000000010000000100000004"), segment(START + SIZE, 99, false));
@@ -130,7 +130,7 @@ class RestoreGateTest {
     }
 
     @Test
-    void aWalSenderThatHasTheSegmentOpenSeesTheCutCopy() throws Exception {
+    void a_wal_sender_that_has_the_segment_open_sees_it_end_at_the_fork() throws Exception {
         Path own = Files.write(data.resolve("pg_wal/" + SEGMENT), segment(START, 0x1000, false));
         Files.write(archive.resolve(SEGMENT), segment(START, SIZE, false));
         Files.writeString(data.resolve("pg_wal/00000002.history"), "1\t1/305000\tno target\n");
@@ -144,7 +144,7 @@ class RestoreGateTest {
     }
 
     @Test
-    void everyRequestReachesTheArchive() throws Exception {
+    void every_request_reaches_the_archive() throws Exception {
         Files.write(archive.resolve(SEGMENT), segment(START, SIZE, false));
         Files.writeString(archive.resolve("00000002.history"), "1\t1/305000\tno target\n");
 
@@ -154,7 +154,7 @@ class RestoreGateTest {
     }
 
     @Test
-    void aCopyWithoutTheScriptRunsTheCommand() throws Exception {
+    void a_copy_without_the_script_runs_the_command() throws Exception {
         Files.write(archive.resolve(SEGMENT), segment(START, SIZE, false));
         Files.delete(data.resolve("tamada.restore"));
 
@@ -178,7 +178,7 @@ class RestoreGateTest {
                     data          | ~echo %f >%p\n~
                     data          | ~echo %f >%p\necho 'done'~
                     """)
-    void pgRewindGetsEveryCommandAndPathThatWorksBare(String directory, String command)
+    void pg_rewind_gets_every_command_and_path_that_works_bare(String directory, String command)
             throws Exception {
         Path target = Files.createDirectory(folder.resolve(directory)).resolve(SEGMENT);
         for (String setting : List.of(command, gate.wrap(command))) {
@@ -189,7 +189,7 @@ class RestoreGateTest {
                         new ProcessBuilder(
                                         "/bin/sh",
                                         "-c",
-                                        ArchiveCommands.fill(line, SEGMENT, target.toString()))
+                                        ArchiveCommands.expandPlaceholders(line, SEGMENT, target.toString()))
                                 .directory(workingDirectory.toFile())
                                 .start();
 
@@ -201,7 +201,7 @@ class RestoreGateTest {
     }
 
     @Test
-    void theSettingThatAnEarlierReleaseHasWrittenIsReadAndRuns() throws Exception {
+    void the_setting_that_an_earlier_release_has_written_is_read_and_runs() throws Exception {
         String setting =
                 "exec /bin/sh '%s/tamada.restore' %%f %%p 'echo '\\''%%f'\\'' >%%p'"
                         .formatted(data.toString().replace("'", "'\\''").replace("%", "%%"));
@@ -212,7 +212,7 @@ class RestoreGateTest {
                         new ProcessBuilder(
                                         "/bin/sh",
                                         "-c",
-                                        ArchiveCommands.fill(setting, "00000002.history", target))
+                                        ArchiveCommands.expandPlaceholders(setting, "00000002.history", target))
                                 .directory(data.toFile())
                                 .start()
                                 .waitFor())
@@ -221,7 +221,7 @@ class RestoreGateTest {
     }
 
     @Test
-    void otherCallersGetTheArchiveAsItIs() throws Exception {
+    void other_callers_get_the_archive_as_it_is() throws Exception {
         assertThat(
                         run(
                                 "exit 7",
@@ -234,7 +234,7 @@ class RestoreGateTest {
     }
 
     @Test
-    void theCommandAndItsExitStatusAreUnchanged() throws Exception {
+    void the_command_and_its_exit_status_are_unchanged() throws Exception {
         String command = "printf '%%s' \"it's $((1 + 1))\" %f >said\nexit 200";
 
         assertThat(run(command, SEGMENT, TARGET)).isEqualTo(200);
@@ -243,7 +243,7 @@ class RestoreGateTest {
     }
 
     @Test
-    void aCommandThatPostgresWouldCutOffIsLeftAsItIs() throws IOException {
+    void a_command_that_postgres_would_cut_off_is_left_as_it_is() throws IOException {
         String command = "fetch %f %p # " + "x".repeat(930);
         Files.writeString(data.resolve("PG_VERSION"), "16\n");
         assertThat(gate.wrap(command)).isEqualTo(command);
@@ -256,8 +256,8 @@ class RestoreGateTest {
     }
 
     @Test
-    void placeholdersAreFilledAsPostgresFillsThem() {
-        assertThat(ArchiveCommands.fill("cp %p /a/%f; echo 100%% %r %x", "W", "/p$1"))
+    void placeholders_are_filled_as_postgres_fills_them() {
+        assertThat(ArchiveCommands.expandPlaceholders("cp %p /a/%f; echo 100%% %r %x", "W", "/p$1"))
                 .isEqualTo("cp /p$1 /a/W; echo 100% 000000010000000000000001 %x");
     }
 }

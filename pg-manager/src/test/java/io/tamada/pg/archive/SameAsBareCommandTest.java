@@ -65,8 +65,8 @@ class SameAsBareCommandTest extends ServerFixture {
         "FRESH_CLONE, RESTORE_ELSEWHERE",
         "RESTORED, ARCHIVE_ALWAYS"
     })
-    void theRiskiestCombinationsEndTheSame(State state, Next next) throws Exception {
-        everyCombinationEndsTheSame(state, next);
+    void the_riskiest_combinations_end_the_same(State state, Next next) throws Exception {
+        every_combination_gives_the_same_result_as_plain_postgresql(state, next);
     }
 
     static Stream<Arguments> combinations() {
@@ -77,7 +77,7 @@ class SameAsBareCommandTest extends ServerFixture {
     @ParameterizedTest
     @MethodSource("combinations")
     @Tag("full")
-    void everyCombinationEndsTheSame(State state, Next next) throws Exception {
+    void every_combination_gives_the_same_result_as_plain_postgresql(State state, Next next) throws Exception {
         Outcome bare = new Story(false, state, next).tell();
         stopAll();
 

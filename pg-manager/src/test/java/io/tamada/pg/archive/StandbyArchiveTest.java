@@ -138,11 +138,11 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void aStandbyReportsThatItCannotFetchWhatTheLeaderHasArchived() throws IOException {
+    void a_standby_reports_that_it_cannot_fetch_what_the_leader_has_archived() throws IOException {
         ManualTime time = new ManualTime();
         String segment = "0000000100000007000000AB";
         ServerSettings settings = two.site().settings;
-        try (ArchiveAccess access = new ArchiveAccess(time)) {
+        try (ArchiveAccessCheck access = new ArchiveAccessCheck(time)) {
             two.await(
                     "the finding",
                     seen -> {
@@ -166,10 +166,10 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void aSegmentThatTheCleanupMayHaveDeletedIsNoFault() {
+    void a_segment_that_the_cleanup_may_have_deleted_is_no_fault() {
         String segment = "0000000100000007000000AB";
         ServerSettings settings = two.site().settings;
-        try (ArchiveAccess access = new ArchiveAccess(new ManualTime())) {
+        try (ArchiveAccessCheck access = new ArchiveAccessCheck(new ManualTime())) {
             two.await(
                     "the finding",
                     seen -> {
@@ -187,7 +187,7 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void anUnfinishedSegmentErasesNoCommit() throws IOException {
+    void an_unfinished_segment_erases_no_commit() throws IOException {
         String current = segment(one);
         byte[] wal = Files.readAllBytes(one.site().data.walDirectory().resolve(current));
         int written = (int) (one.primary().position().value() % wal.length);
@@ -208,7 +208,7 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void aStandbyReplaysItsOwnWalAndSaysSoWithoutTheArchive() throws IOException {
+    void a_standby_replays_its_own_wal_and_says_so_without_the_archive() throws IOException {
         for (int i = 0; i < 3; i++) {
             insert(one);
             archiveSegment(one);
@@ -229,7 +229,7 @@ class StandbyArchiveTest extends ServerFixture {
 
     @ParameterizedTest
     @EnumSource(names = {"NONE", "LATEST_COMMITS"})
-    void aSilentArchiveBlocksNeitherThePromotionNorTheOtherStandby(ArchiveNeed need)
+    void an_unresponsive_archive_blocks_neither_the_promotion_nor_the_other_standby(ArchiveNeed need)
             throws IOException {
         TestServer three = member("three");
         three.cloneAndStart(one);
@@ -247,7 +247,7 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void aSilentArchiveDoesNotKeepAStandbyFromItsRestartedPrimary() throws IOException {
+    void an_unresponsive_archive_does_not_keep_a_standby_from_its_restarted_primary() throws IOException {
         silence();
 
         one.succeed(new PostgresTask.Restart(null, TestServer.PATIENCE));
@@ -258,7 +258,7 @@ class StandbyArchiveTest extends ServerFixture {
 
     @ParameterizedTest
     @EnumSource
-    void aPromotionTakesTheWalThatOnlyTheArchiveHas(ArchiveNeed need) {
+    void a_promotion_takes_the_wal_that_only_the_archive_has(ArchiveNeed need) {
         two.succeed(FAST);
         for (int i = 0; i < 3; i++) {
             insert(one);
@@ -274,7 +274,7 @@ class StandbyArchiveTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void anArchiveThatIsSlowerThanTheFirstLimitStillDelivers() throws IOException {
+    void an_archive_that_is_slower_than_the_first_limit_still_delivers() throws IOException {
         two.succeed(FAST);
         insert(one);
         archiveSegment(one);
@@ -287,7 +287,7 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void aTimelineNumberThatWasSeenInTheArchiveIsNotUsedWhileItIsSilent() throws IOException {
+    void a_timeline_number_seen_in_the_archive_is_skipped_while_the_archive_is_unresponsive() throws IOException {
         // The search begins with the first probe. That of another agent may still be running.
         Path searches = folder.resolve("searches");
         TestServer four = member("four", "echo %f >>" + searches + "; " + restore);
@@ -308,7 +308,7 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void aStandbyBehindASlowArchiveSaysThatItHasReplayedItsOwnWal() throws IOException {
+    void a_standby_behind_a_slow_archive_says_that_it_has_replayed_its_own_wal() throws IOException {
         insert(one);
         awaitRows(two, 100);
         Lsn end = two.standby().replayed();
@@ -328,7 +328,7 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void inAPauseASlowArchiveGivesAPromotionByHandAllItsWal() throws IOException {
+    void while_paused_a_manual_promotion_gets_all_wal_from_a_slow_archive() throws IOException {
         two.configure(Map.of("pause", true));
         two.succeed(FAST);
         insert(one);
@@ -345,7 +345,7 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void inAPauseASilentArchiveDoesNotKeepAStandbyFromItsLivePrimary() throws IOException {
+    void while_paused_an_unresponsive_archive_does_not_keep_a_standby_from_its_live_primary() throws IOException {
         two.configure(Map.of("pause", true));
         silence();
 
@@ -356,7 +356,7 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void aRunningStandbyGetsTheScriptOfItsNewAgent() throws IOException {
+    void a_running_standby_gets_the_script_of_its_new_agent() throws IOException {
         Path script = two.data().resolve("tamada.restore");
         List<String> current = lines(script);
         Files.writeString(script, "exit 1\n");
@@ -367,7 +367,7 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void anAbandonedSegmentIsArchivedOnlyAfterItsReplacement() throws IOException {
+    void an_abandoned_segment_is_archived_only_after_its_replacement() throws IOException {
         awaitRows(two, 0);
         two.follow(Upstream.none());
         two.await("the end of the stream", _ -> !two.standby().isStreaming());
@@ -418,7 +418,7 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void aSiteThatReadsTheArchiveStopsAtTheFork() throws IOException {
+    void a_standby_cluster_that_reads_the_archive_stops_at_the_fork() throws IOException {
         TestServer site = member("site");
         PostgresTask start = siteStart(site);
         abandonRows();
@@ -434,7 +434,7 @@ class StandbyArchiveTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aSiteThatStartsBehindASlowArchiveFindsTheNewTimeline() throws IOException {
+    void a_standby_cluster_that_starts_with_a_slow_archive_finds_the_new_timeline() throws IOException {
         TestServer site = member("site");
         PostgresTask start = siteStart(site);
         site.succeed(start);
@@ -450,7 +450,7 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void aPromotionFirstFollowsTheArchiveToALostPrimarysTimeline() throws IOException {
+    void a_promotion_first_follows_the_archive_to_a_lost_primarys_timeline() throws IOException {
         TestServer three = member("three");
         three.cloneAndStart(one);
         three.succeed(FAST);
@@ -474,7 +474,7 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void aSiteThatArchivesAlwaysDoesNotOfferTheArchiveACutSegment() throws IOException {
+    void a_standby_cluster_with_archive_mode_always_does_not_archive_a_segment_cut_at_the_fork() throws IOException {
         TestServer site = member("site");
         String verify = "cmp %%p %s/%%f".formatted(archive);
         site.section.put(
@@ -497,7 +497,7 @@ class StandbyArchiveTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aSiteThatHasPassedTheForkRaisesAnAlarm() throws IOException {
+    void a_standby_cluster_that_has_passed_the_fork_raises_an_alarm() throws IOException {
         TestServer site = member("site");
         PostgresTask start = siteStart(site);
         abandonRows();
@@ -516,7 +516,7 @@ class StandbyArchiveTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aSiteBeforeAHoleRaisesAnAlarmUntilItIsFilled() throws IOException {
+    void a_standby_cluster_raises_an_alarm_until_a_gap_in_the_archive_is_filled() throws IOException {
         TestServer site = member("site");
         PostgresTask start = siteStart(site);
         insert(one);
@@ -539,7 +539,7 @@ class StandbyArchiveTest extends ServerFixture {
     }
 
     @Test
-    void aStandbyFromAnotherAgentGetsTheGateOrAnAlarm() throws Exception {
+    void a_standby_from_another_agent_gets_the_restore_script_or_an_alarm() throws Exception {
         boolean reloads = two.standby().server().version() >= 140_000;
         two.succeed(FAST);
         for (String name : List.of("postgresql.conf", "recovery.conf")) {

@@ -24,9 +24,9 @@ final class TestArchive {
                 site.actions);
     }
 
-    static ArchiveCheck check(TestServer server, TimeSource time) {
+    static ArchiveGapCheck check(TestServer server, TimeSource time) {
         var site = server.site();
-        return new ArchiveCheck(
+        return new ArchiveGapCheck(
                 new Background(time),
                 site.instance(time),
                 new ArchiveCommands(site.instance(time), site.runner, null));

@@ -31,7 +31,7 @@ class BackupLayoutTest {
     }
 
     @Test
-    void anotherVersionInATablespacePreventsABaseBackup() throws Exception {
+    void another_version_in_a_tablespace_prevents_a_base_backup() throws Exception {
         Path space = folder.resolve("space");
         Files.createDirectories(space.resolve("PG_15_202209061/5"));
         Files.createDirectories(space.resolve("PG_17_202406281/5"));
@@ -42,7 +42,7 @@ class BackupLayoutTest {
     }
 
     @Test
-    void lostAndFoundPreventsABaseBackup() throws Exception {
+    void lost_and_found_prevents_a_base_backup() throws Exception {
         Path found = Files.createDirectory(data.resolve("lost+found"));
         Files.setPosixFilePermissions(found, Set.of());
 

@@ -70,7 +70,7 @@ class BarmanReplicaTest extends ServerFixture {
     }
 
     @Test
-    void aReplicaIsRestoredAndStreams() throws Exception {
+    void a_replica_is_restored_and_streams() throws Exception {
         Map<String, ?> trusting =
                 Map.of(
                         "pg_hba",

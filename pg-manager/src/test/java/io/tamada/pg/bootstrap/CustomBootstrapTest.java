@@ -49,7 +49,7 @@ class CustomBootstrapTest {
     }
 
     @Test
-    void aLoginThatTimesOutDoesNotFailTheBootstrap() {
+    void a_login_that_times_out_does_not_fail_the_bootstrap() {
         made.succeed(new PostgresTask.Initialize());
         ProcessHandle postmaster = ProcessHandle.of(made.postmasterPid()).orElseThrow();
         TaskProgress thawing =
@@ -123,7 +123,7 @@ class CustomBootstrapTest {
     }
 
     @Test
-    void theNewClusterEndsAtTheRecoveryTarget() throws IOException {
+    void the_new_cluster_ends_at_the_recovery_target() throws IOException {
         String fromArchive = backUp();
         use(
                 Map.of(
@@ -165,7 +165,7 @@ class CustomBootstrapTest {
     }
 
     @Test
-    void anInterruptedRecoveryIsResumedWithItsTarget() throws IOException {
+    void an_interrupted_recovery_is_resumed_with_its_target() throws IOException {
         Path held = folder.resolve("held");
         Path released = folder.resolve("released");
         String slowly =
@@ -208,7 +208,7 @@ class CustomBootstrapTest {
     }
 
     @Test
-    void aMethodMaySetTheRecoveryTargetItself() throws IOException {
+    void a_method_may_set_the_recovery_target_itself() throws IOException {
         String fromArchive = backUp();
         String target =
                 """
@@ -234,7 +234,7 @@ class CustomBootstrapTest {
     }
 
     @Test
-    void aMethodThatFailsSaysWhyAndTheMemberCanTryAgain() {
+    void a_method_that_fails_says_why_and_the_member_can_try_again() {
         use(Map.of("command", "sh -c 'echo no backup in the vault >&2; exit 7' x"));
 
         TaskResult.Failed failed = (TaskResult.Failed) made.run(new PostgresTask.Initialize());
@@ -247,7 +247,7 @@ class CustomBootstrapTest {
     }
 
     @Test
-    void dataThatIsCopiedInAfterAMethodHasLeftNothingIsStarted() throws Exception {
+    void data_that_is_copied_in_after_a_method_has_left_nothing_is_started() throws Exception {
         made.bootstrap();
         made.sql("CREATE TABLE public.t AS SELECT 1 AS x");
         made.succeed(ServerFixture.FAST);
@@ -268,7 +268,7 @@ class CustomBootstrapTest {
     }
 
     @Test
-    void aFailedPostBootstrapFailsTheBootstrap() {
+    void a_failed_post_bootstrap_fails_the_bootstrap() {
         made.bootstrapSection.put("post_init", "sh -c 'echo seeds are missing >&2; exit 1' x");
         made.restartAgent();
         made.succeed(new PostgresTask.Initialize());
@@ -279,7 +279,7 @@ class CustomBootstrapTest {
     }
 
     @Test
-    void rolesAreMadeAlsoWhenTheNewServerIsBusyForLongerThanAnOrdinaryQuestionMayTake() {
+    void roles_are_created_even_if_the_server_exceeds_the_usual_query_timeout() {
         Path held = folder.resolve("held");
         made.bootstrapSection.put(
                 "post_init",
@@ -304,7 +304,7 @@ class CustomBootstrapTest {
     }
 
     @Test
-    void booleanAndEmptyOptionsArePassedAsPatroniDoes() throws IOException {
+    void boolean_and_empty_options_are_passed_as_patroni_does() throws IOException {
         Path arguments = folder.resolve("arguments");
         Path command =
                 Scripts.write(folder, "print", "printf '%s\\n' \"$@\" > '" + arguments + "'");

@@ -30,19 +30,19 @@ class NewClusterDefaultsTest extends ServerFixture {
             new Credentials("super", null, null, Map.of());
 
     @Test
-    void itHasChecksumsAndTrustsNobody() {
+    void a_new_cluster_has_checksums_and_no_trust_rules() {
         bare("two", Map.of(), Map.of()).cloneAndStart(safeByDefault(Map.of()));
     }
 
     @Test
-    void checksumsCanBeDeclined() {
+    void checksums_can_be_declined() {
         declined(Map.of(), "no-data-checksums");
         declined(Map.of(), Map.of("data-checksums", false));
         declined(Map.of(), Map.of("data-checksums", "false"));
     }
 
     @Test
-    void aQuotedFalseDoesNotDeclineThem() {
+    void a_quoted_false_does_not_disable_checksums() {
         TestServer server =
                 bare(
                         "one",
@@ -56,7 +56,7 @@ class NewClusterDefaultsTest extends ServerFixture {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"9.6", "12", "18", "19"})
-    void theSameOnOtherVersions(String major) {
+    void other_versions_get_the_same_defaults(String major) {
         Map<String, ?> version = UnpackedServer.settings(major);
         safeByDefault(version);
         declined(version, "no-data-checksums");
@@ -84,7 +84,7 @@ class NewClusterDefaultsTest extends ServerFixture {
     }
 
     @Test
-    void theAgentsMappingStaysInTheUsersIdentFileWhileARuleNamesIt() {
+    void the_agents_mapping_stays_in_the_users_ident_file_while_a_rule_names_it() {
         TestServer server =
                 bare(
                         "one",
@@ -105,14 +105,14 @@ class NewClusterDefaultsTest extends ServerFixture {
                 .hasSize(1);
         assertThat(
                         new PeerRule("super")
-                                .keptIn(
+                                .withAgentMapping(
                                         List.of("staff alice analyst"),
                                         List.of("local all all peer # map=tamada_agent")))
                 .containsExactly("staff alice analyst");
     }
 
     @Test
-    void anAgentWithoutAPasswordLogsInAsItsSystemUser() throws SQLException {
+    void an_agent_without_a_password_logs_in_as_its_system_user() throws SQLException {
         TestServer server =
                 bare(
                         "one",
@@ -131,7 +131,7 @@ class NewClusterDefaultsTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theRulesOfTheBootstrapApplyToEverybodyButTheAgent(boolean overSocket) {
+    void the_rules_of_the_bootstrap_apply_to_everybody_but_the_agent(boolean overSocket) {
         TestServer server =
                 bare(
                         "one",
@@ -145,7 +145,7 @@ class NewClusterDefaultsTest extends ServerFixture {
     }
 
     @Test
-    void aMethodThatTheUserNamesAppliesOnlyToItsConnections() {
+    void a_method_that_the_user_names_applies_only_to_its_connections() {
         TestServer server =
                 bare("one", Map.of(), Map.of("initdb", List.of(Map.of("auth-host", "trust"))));
         server.bootstrap();
@@ -156,7 +156,7 @@ class NewClusterDefaultsTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"superuser", "replication", "rewind"})
-    void noClusterIsCreatedWithAPasswordThatLibpqCannotRead(String user) {
+    void no_cluster_is_created_with_a_password_that_libpq_cannot_read(String user) {
         Map<String, ?> login = Map.of("username", "someone", "password", "sesame\n");
         TestServer server = bare("one", Map.of("authentication", Map.of(user, login)), Map.of());
 

@@ -108,7 +108,7 @@ class PgBackRestTest {
     }
 
     @Test
-    void aReplicaIsRestoredAndStreams() throws Exception {
+    void a_replica_is_restored_and_streams() throws Exception {
         source.bootstrap();
         pgbackrest("stanza-create");
         source.sql("CREATE TABLE public.t AS SELECT 1 AS x");

@@ -69,7 +69,7 @@ class RefusedCopyTest {
     }
 
     @Test
-    void theServerGoesOnWithTheDataThatItHas() {
+    void the_server_keeps_running_on_its_existing_data() {
         letNobodyReplicate();
         long server = replica.postmasterPid();
 
@@ -81,7 +81,7 @@ class RefusedCopyTest {
     }
 
     @Test
-    void theDataOfAStoppedServerCanBeStartedAgain() {
+    void the_data_of_a_stopped_server_can_be_started_again() {
         letNobodyReplicate();
         replica.succeed(new PostgresTask.Stop(Mode.FAST, false, null, Reason.SHUTDOWN));
 
@@ -95,7 +95,7 @@ class RefusedCopyTest {
 
     /// A base backup takes two senders, and a server that streams from elsewhere has none of them.
     @Test
-    void aSourceWithoutSendersIsToldFromOneThatHasThem() throws SQLException {
+    void a_source_without_free_wal_senders_is_detected() throws SQLException {
         source.section.put(
                 "parameters",
                 Map.of("unix_socket_directories", folder.toString(), "max_wal_senders", 3));
@@ -124,7 +124,7 @@ class RefusedCopyTest {
 
     /// A base backup takes a slot for as long as it lasts.
     @Test
-    void aSourceWithoutRoomIsToldFromOneThatHasIt() {
+    void a_source_without_a_free_slot_is_detected() {
         String slots =
                 "SELECT count(pg_create_physical_replication_slot('s' || i)) FROM generate_series(1, 9) i";
         assertThat(source.sql(slots)).isEqualTo("9");
@@ -147,7 +147,7 @@ class RefusedCopyTest {
 
     @Test
     @Tag("full")
-    void theOwnSlotIsEnoughOnASourceWithoutRoom() {
+    void the_members_own_slot_is_enough_on_a_source_without_a_free_slot() {
         source.sql(
                 "SELECT pg_create_physical_replication_slot('s' || i) FROM generate_series(1, 9) i");
 

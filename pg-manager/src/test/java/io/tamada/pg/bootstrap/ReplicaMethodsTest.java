@@ -66,7 +66,7 @@ class ReplicaMethodsTest {
     }
 
     @Test
-    void theFirstMethodThatWorksIsEnoughAndWhatFailedHalfWayIsGone() throws IOException {
+    void the_first_working_method_is_used_and_files_of_failed_ones_are_removed() throws IOException {
         source.bootstrap();
         String halfway =
                 script(
@@ -111,7 +111,7 @@ class ReplicaMethodsTest {
     }
 
     @Test
-    void whenNoMethodWorksEachIsToldAndTheNextAttemptIsFree() {
+    void if_all_methods_fail_each_is_reported_and_a_retry_is_possible() {
         source.bootstrap();
         use(
                 Map.of(
@@ -133,7 +133,7 @@ class ReplicaMethodsTest {
     }
 
     @Test
-    void aMethodThatKeepsDataFindsItAndLosesNoneWhenItFails() throws IOException {
+    void a_method_that_keeps_data_finds_it_and_loses_none_when_it_fails() throws IOException {
         source.bootstrap(replica);
         replica.succeed(
                 new PostgresTask.Stop(
@@ -177,7 +177,7 @@ class ReplicaMethodsTest {
     }
 
     @Test
-    void whatACancelledMethodLeftIsGoneAlthoughAnotherWouldKeepData() throws Exception {
+    void files_of_a_cancelled_method_are_removed_even_if_another_has_keep_data() throws Exception {
         source.bootstrap();
         String copy =
                 script(
@@ -202,7 +202,7 @@ class ReplicaMethodsTest {
     }
 
     @Test
-    void whatAMethodPrintsIsNotPublished() {
+    void the_output_of_a_method_is_not_published() {
         String talks = script("talks", "echo KEY=hush; echo KEY=hush >&2; exit 3");
         use(
                 Map.of(
@@ -220,7 +220,7 @@ class ReplicaMethodsTest {
     }
 
     @Test
-    void aDirectoryThatAFailedMethodHasPutInPlaceIsNotStarted() throws IOException {
+    void a_directory_that_a_failed_method_has_put_in_place_is_not_started() throws IOException {
         source.bootstrap();
         Files.createDirectories(replica.data());
         String swaps =
@@ -243,7 +243,7 @@ class ReplicaMethodsTest {
     }
 
     @Test
-    void dataBehindALinkThatMovedDuringAFailedMethodIsNeitherDeletedNorStarted()
+    void data_behind_a_link_that_moved_during_a_failed_method_is_neither_deleted_nor_started()
             throws IOException {
         replica.bootstrap();
         replica.succeed(ServerFixture.FAST);
@@ -267,7 +267,7 @@ class ReplicaMethodsTest {
     }
 
     @Test
-    void withoutASourceOnlyMethodsThatNeedNoneAreTried() {
+    void without_a_source_only_methods_that_need_none_are_tried() {
         use(
                 Map.of(
                         "create_replica_methods",
@@ -287,7 +287,7 @@ class ReplicaMethodsTest {
     }
 
     @Test
-    void aBaseBackupTakesItsOptionsTheWalDirectoryAndTablespaces() throws IOException {
+    void a_base_backup_takes_its_options_the_wal_directory_and_tablespaces() throws IOException {
         source.bootstrap();
         Path space = Files.createDirectory(folder.resolve("space"));
         source.sql("CREATE TABLESPACE space LOCATION '" + space + "'");
@@ -340,7 +340,7 @@ class ReplicaMethodsTest {
     }
 
     @Test
-    void aBaseBackupThatBrokeOffIsMadeAgainAlthoughItLeftTablespacesBehind() throws IOException {
+    void an_interrupted_base_backup_is_retried_despite_leftover_tablespaces() throws IOException {
         source.bootstrap();
         Path programs = UnpackedServer.ofThisMachine();
         List<Map<String, String>> mappings = new ArrayList<>();
@@ -380,7 +380,7 @@ class ReplicaMethodsTest {
     }
 
     @Test
-    void booleanAndEmptyOptionsArePassedAsPatroniDoes() throws IOException {
+    void boolean_and_empty_options_are_passed_as_patroni_does() throws IOException {
         Path arguments = folder.resolve("arguments");
         Path command =
                 Scripts.write(folder, "print", "printf '%s\\n' \"$@\" > '" + arguments + "'");

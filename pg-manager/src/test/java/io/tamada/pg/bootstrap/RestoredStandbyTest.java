@@ -54,7 +54,7 @@ class RestoredStandbyTest extends ServerFixture {
     /// As after two point-in-time recoveries, the archive has the rest of the first timeline and an
     /// abandoned second one. It has nothing of the leader's yet.
     @Test
-    void itFollowsTheLeaderAndNotTheArchive() throws Exception {
+    void a_restored_standby_follows_the_leaders_timeline_and_not_the_archives() throws Exception {
         Path archive = Files.createDirectory(folder.resolve("archive"));
         TestServer first = server("first");
         TestServer abandoned = server("abandoned");
@@ -89,7 +89,7 @@ class RestoredStandbyTest extends ServerFixture {
     /// second point-in-time recovery to an earlier point. Its history then has decreasing
     /// positions.
     @Test
-    void itLeavesATimelineAtTheEarliestLaterSwitchPoint() throws Exception {
+    void a_restored_standby_leaves_a_timeline_at_the_earliest_later_switch_point() throws Exception {
         Path archive = Files.createDirectory(folder.resolve("archive"));
         TestServer first = server("first");
         TestServer abandoned = server("abandoned");
@@ -137,7 +137,7 @@ class RestoredStandbyTest extends ServerFixture {
     }
 
     @Test
-    void askingTheArchiveAgainAndAgainIsNoProgress() throws Exception {
+    void polling_the_archive_does_not_count_as_progress() throws Exception {
         TestServer first = server("first");
         TestServer restored = reading("restored", "head -c 1000000 /dev/zero >/dev/null; false");
         first.bootstrap();

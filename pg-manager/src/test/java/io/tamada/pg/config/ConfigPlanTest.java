@@ -6,7 +6,7 @@ import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.config.ConfigPlan.Failure;
 import io.tamada.pg.config.ConfigPlan.Step;
-import io.tamada.pg.config.ConfigPlan.Write;
+import io.tamada.pg.config.ConfigPlan.Selection;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.server.StartRecord.Fallback;
 import io.tamada.pg.settings.ServerConfig;
@@ -79,13 +79,13 @@ class ConfigPlanTest {
         "true, false, AFTER_TRIAL",
         "true, true, RELOAD"
     })
-    void onlyTriedSettingsReachARunningServer(
+    void only_tried_settings_reach_a_running_server(
             boolean ready, boolean tried, ConfigPlan.Change expected) {
         assertThat(ConfigPlan.onChange(ready, tried)).isEqualTo(expected);
     }
 
     @Test
-    void untriedSettingsWaitUnlessTheServerHasNeverRun() {
+    void untried_settings_wait_unless_the_server_has_never_run() {
         ServerConfig wanted = config("work_mem=2MB ssl=on port=2");
 
         assertThat(ConfigPlan.beforeTrial(wanted, config("work_mem=1MB port=1")).config())
@@ -105,9 +105,9 @@ class ConfigPlanTest {
                     shared_buffers=2GB ssl=on       | shared_buffers=2GB              | shared_buffers=2GB              | ssl                | false
                     ''                              | ''                              | ''                              | ''                 | false
                     """)
-    void aFallbackLastsUntilItsSettingChanges(
+    void a_fallback_lasts_until_its_setting_changes(
             String wanted, String accepted, String written, String withheld, boolean fallsBack) {
-        Write write = ConfigPlan.afterTrial(config(wanted), config(accepted), fallenBack());
+        Selection write = ConfigPlan.afterTrial(config(wanted), config(accepted), fallenBack());
 
         assertThat(write.config()).isEqualTo(config(written));
         assertThat(write.withheld()).containsExactlyElementsOf(words(withheld));
@@ -115,7 +115,7 @@ class ConfigPlanTest {
     }
 
     @Test
-    void aPendingValueIsNotInEffect() {
+    void a_pending_value_is_not_in_effect() {
         ServerConfig wanted = config("shared_buffers=1TB huge_pages=on work_mem=2MB");
         PendingRestart pending =
                 new PendingRestart(
@@ -150,7 +150,7 @@ class ConfigPlanTest {
                     work_mem=2MB ssl=on my.own=1       | FATAL:a                    | report FATAL:a
                     wal_log_hints=on hba_file=x port=2 | FATAL:a                    | report FATAL:a
                     """)
-    void onlyTheSameErrorTwiceRestoresAndOnlyWhatIsHarmless(
+    void a_fallback_needs_the_same_error_twice_and_restores_only_harmless_parameters(
             String accepted, String errors, String expected) {
         StartRecord last = new StartRecord(config(""), null);
         List<Failure> failures =
@@ -170,7 +170,7 @@ class ConfigPlanTest {
                     shared_buffers=1TB               | shared_buffers=1TB               | report FATAL:a
                     shared_buffers=2TB               | shared_buffers=3TB               | report FATAL:a
                     """)
-    void aFallbackGrowsOnlyByWhatHasFailedTwice(String first, String second, String expected) {
+    void a_fallback_is_extended_only_by_settings_that_failed_twice(String first, String second, String expected) {
         StartRecord last = fallenBack();
         List<Failure> failures =
                 List.of(failure(first, last, "FATAL:a"), failure(second, last, "FATAL:a"));
@@ -180,7 +180,7 @@ class ConfigPlanTest {
     }
 
     @Test
-    void nothingIsRestoredWithoutEvidence() {
+    void nothing_is_restored_without_evidence() {
         StartRecord last = new StartRecord(config(""), null);
         Failure failure = failure("shared_buffers=1TB", last, "FATAL:a");
         Step giveUp = new Step.GiveUp(failure.result());

@@ -77,7 +77,7 @@ class FallbackLimitsTest extends ServerFixture {
     }
 
     @Test
-    void onlyTheSameErrorTwiceRestoresAndOnlyRestartParameters() throws IOException {
+    void a_fallback_needs_the_same_error_twice_and_restores_only_startup_parameters() throws IOException {
         TestServer one = running();
         one.section.put("pg_hba", REVOKED);
         change(
@@ -128,7 +128,7 @@ class FallbackLimitsTest extends ServerFixture {
     }
 
     @Test
-    void aValueThatHasBeenInEffectIsNotBlamed() throws IOException {
+    void a_value_that_has_been_in_effect_is_not_blamed() throws IOException {
         TestServer one = running();
         Path record = one.data().resolve("postgresql.started.json");
         String earlier = Files.readString(record);
@@ -148,7 +148,7 @@ class FallbackLimitsTest extends ServerFixture {
     }
 
     @Test
-    void anUnusableKeyIsAnOrdinaryFailure() throws Exception {
+    void an_unusable_key_is_an_ordinary_failure() throws Exception {
         TestServer one = running();
         Certificates.Signed tls =
                 Certificates.authority(Files.createDirectory(folder.resolve("tls")))
@@ -178,7 +178,7 @@ class FallbackLimitsTest extends ServerFixture {
     }
 
     @Test
-    void aFallbackOfTheEarlierReleaseIsNarrowed() throws IOException {
+    void a_fallback_stored_by_an_earlier_release_is_limited_to_restorable_parameters() throws IOException {
         TestServer one = running();
         Path file = one.data().resolve("postgresql.started.json");
         ConfigDocument record = ConfigDocument.of(Json.parseObject(Files.readString(file)));
@@ -213,7 +213,7 @@ class FallbackLimitsTest extends ServerFixture {
     }
 
     @Test
-    void validRulesThatTheAgentCannotEvaluateTakeEffect() throws IOException {
+    void valid_rules_that_the_agent_cannot_evaluate_take_effect() throws IOException {
         TestServer one = server("one", UnpackedServer.settings("16"));
         one.bootstrap();
         String replication = "host replication all 127.0.0.1/32 md5";
@@ -240,7 +240,7 @@ class FallbackLimitsTest extends ServerFixture {
     }
 
     @Test
-    void theCopyOfTheRulesForNewMembersFollowsARevocation() throws IOException {
+    void a_revoked_access_rule_is_removed_from_the_copy_for_new_members() throws IOException {
         Path directory = Files.createDirectory(folder.resolve("etc"));
         Files.createFile(directory.resolve("postgresql.conf"));
         TestServer one = server("one", Map.of("config_dir", directory.toString()));

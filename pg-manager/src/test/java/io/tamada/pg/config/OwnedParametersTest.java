@@ -47,7 +47,7 @@ class OwnedParametersTest extends ServerFixture {
     }
 
     @Test
-    void namesFromAnotherAgentsFileStayInForceAndAnOverrideIsRemoved() throws IOException {
+    void synchronous_standby_names_of_another_agent_are_kept_and_an_override_is_removed() throws IOException {
         TestServer primary = server("one");
         primary.bootstrap();
         primary.configure(Map.of("synchronous_mode", true));
@@ -81,7 +81,7 @@ class OwnedParametersTest extends ServerFixture {
     }
 
     @Test
-    void theFirstCommitAfterAStrictPromotionWaitsThoughTheCheckpointerIsStuck() {
+    void the_first_commit_after_a_strict_promotion_waits_though_the_checkpointer_is_stuck() {
         TestServer primary = server("one");
         TestServer standby = server("two");
         primary.bootstrap(standby);
@@ -99,7 +99,7 @@ class OwnedParametersTest extends ServerFixture {
     }
 
     @Test
-    void aStandbyWhoseCheckpointerHasReadNoNameIsNotReadyForAStrictPromotion() {
+    void a_standby_is_not_ready_for_a_strict_promotion_until_its_checkpointer_has_synchronous_standby_names() {
         TestServer primary = server("one");
         TestServer standby = server("two");
         primary.bootstrap(standby);
@@ -119,7 +119,7 @@ class OwnedParametersTest extends ServerFixture {
     }
 
     @Test
-    void anOverriddenSourceIsNoticedAndRestored() {
+    void an_overridden_source_is_noticed_and_restored() {
         TestServer primary = server("one");
         TestServer standby = server("two");
         primary.bootstrap(standby);
@@ -133,7 +133,7 @@ class OwnedParametersTest extends ServerFixture {
     }
 
     @Test
-    void aStartInEitherRoleRemovesAnOverride() {
+    void a_start_in_either_role_removes_an_override() {
         TestServer primary = server("one");
         TestServer standby = server("two");
         primary.bootstrap(standby);

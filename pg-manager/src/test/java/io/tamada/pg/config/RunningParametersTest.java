@@ -15,7 +15,7 @@ class RunningParametersTest {
         "pg_stat_statements.max, integer, 100, 200",
         "cluster_name, string, 100, 200"
     })
-    void aPendingRestartShowsNoTextOfAnExtension(
+    void a_pending_restart_hides_the_string_values_of_extension_parameters(
             String name, String type, String before, String after) {
         assertThat(RunningParameters.change(name, new RunningValue("100", null, type), "200"))
                 .isEqualTo(new PendingRestart.Change(before, after));

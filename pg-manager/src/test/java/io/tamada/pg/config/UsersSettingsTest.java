@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class UsersSettingsTest extends ServerFixture {
     @Test
-    void aDeletedPasswordFileComesBack() throws IOException {
+    void a_deleted_password_file_is_restored() throws IOException {
         TestServer standby = server("two");
         server("one").bootstrap(standby);
         Path file = standby.site().settings.pgpass;
@@ -38,7 +38,7 @@ class UsersSettingsTest extends ServerFixture {
     }
 
     @Test
-    void aMissingIncludeFailsTheStartAndOneWithoutArchivingIsObserved() throws IOException {
+    void a_missing_include_fails_the_start_and_one_without_archiving_is_observed() throws IOException {
         TestServer primary = server("one");
         TestServer standby = server("two");
         primary.bootstrap();
@@ -69,7 +69,7 @@ class UsersSettingsTest extends ServerFixture {
     }
 
     @Test
-    void aFailedStartDoesNotQuoteWhatTheRestoreCommandPrinted() throws IOException {
+    void a_failed_start_does_not_quote_what_the_restore_command_printed() throws IOException {
         TestServer primary = server("one");
         TestServer standby =
                 server(
@@ -98,7 +98,7 @@ class UsersSettingsTest extends ServerFixture {
     }
 
     @Test
-    void aFailedStartGivesThePlaceOfAMisquotedCommandButNotItsText() throws IOException {
+    void a_failed_start_reports_the_location_of_a_misquoted_command_but_not_its_text() throws IOException {
         TestServer primary = server("one");
         primary.bootstrap();
         Files.writeString(
@@ -112,7 +112,7 @@ class UsersSettingsTest extends ServerFixture {
     }
 
     @Test
-    void aHandoverWritesNoPaddingForItsStandbysToReceive() {
+    void a_handover_writes_no_padding_for_its_standbys_to_receive() {
         TestServer primary = server("one");
         primary.bootstrap(server("two"));
         primary.configure(Map.of("synchronous_mode", true));

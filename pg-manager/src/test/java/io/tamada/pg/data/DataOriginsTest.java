@@ -37,7 +37,7 @@ class DataOriginsTest extends ServerFixture {
     }
 
     @Test
-    void aCloneIsACopyUntilItHasCaughtUp() {
+    void a_clone_is_a_copy_until_it_has_caught_up() {
         TestServer primary = server("primary");
         TestServer standby = server("standby");
         primary.bootstrap(standby);
@@ -50,7 +50,7 @@ class DataOriginsTest extends ServerFixture {
     }
 
     @Test
-    void aBackupThatWasRestoredByHandStaysACopyAfterItsFirstStart() throws Exception {
+    void a_backup_that_was_restored_by_hand_stays_a_copy_after_its_first_start() throws Exception {
         TestServer primary = server("primary");
         TestServer standby = server("standby");
         primary.bootstrap();
@@ -65,7 +65,7 @@ class DataOriginsTest extends ServerFixture {
     }
 
     @Test
-    void theUpstreamIsKnownAfterAStartWithoutOne() throws Exception {
+    void the_upstream_is_known_after_a_start_without_one() throws Exception {
         TestServer primary = server("primary");
         TestServer standby = server("standby");
         primary.bootstrap(standby);
@@ -80,7 +80,7 @@ class DataOriginsTest extends ServerFixture {
     }
 
     @Test
-    void aStandbyIsInServiceOnlyWhileItReceivesWal() throws Exception {
+    void a_standby_is_in_service_only_while_it_receives_wal() throws Exception {
         TestServer primary = server("primary");
         TestServer relay = server("relay");
         TestServer standby = server("standby");
@@ -95,7 +95,7 @@ class DataOriginsTest extends ServerFixture {
     }
 
     @Test
-    void theDataOfAPrimaryHasNoUpstream() throws Exception {
+    void the_data_of_a_primary_has_no_upstream() throws Exception {
         TestServer primary = server("primary");
         TestServer standby = server("standby");
         primary.bootstrap(standby);
@@ -107,7 +107,7 @@ class DataOriginsTest extends ServerFixture {
     }
 
     @Test
-    void aCopyUnderAnotherNameHasNoUpstream() {
+    void a_copy_under_another_name_has_no_upstream() {
         TestServer primary = server("primary");
         TestServer standby = server("standby");
         primary.bootstrap(standby);
@@ -120,7 +120,7 @@ class DataOriginsTest extends ServerFixture {
     }
 
     @Test
-    void aRestoredBackupOfAStandbyHasNoUpstream() throws Exception {
+    void a_restored_backup_of_a_standby_has_no_upstream() throws Exception {
         TestServer primary = server("primary");
         TestServer standby = server("standby");
         primary.bootstrap(standby);
@@ -136,7 +136,7 @@ class DataOriginsTest extends ServerFixture {
     }
 
     @Test
-    void theEndOfACrashedPrimarysWalIsReadWithoutARecovery() throws Exception {
+    void the_end_of_a_crashed_primarys_wal_is_read_without_a_recovery() throws Exception {
         TestServer primary = server("primary");
         primary.bootstrap();
         primary.sql("CREATE TABLE public.t AS SELECT generate_series(1, 1000)");
@@ -152,7 +152,7 @@ class DataOriginsTest extends ServerFixture {
 
     /// The new timeline has no file where the last checkpoint is.
     @Test
-    void theEndOfTheWalIsReadBeforeTheFirstCheckpointAfterAPromotion() throws Exception {
+    void the_end_of_the_wal_is_read_before_the_first_checkpoint_after_a_promotion() throws Exception {
         TestServer primary = server("primary");
         TestServer standby = server("standby");
         primary.bootstrap(standby);
@@ -171,7 +171,7 @@ class DataOriginsTest extends ServerFixture {
 
     /// A standby may have received that much, which must not look like a loss of WAL.
     @Test
-    void theEndOfTheWalIncludesThePagesOfAnIncompleteRecord() throws Exception {
+    void the_end_of_the_wal_includes_the_pages_of_an_incomplete_record() throws Exception {
         TestServer primary = server("primary");
         primary.bootstrap();
         primary.sql("SELECT pg_logical_emit_message(true, 'large', repeat('x', 20000000))");

@@ -16,7 +16,7 @@ class DataRemovalTest {
     @TempDir private Path folder;
 
     @Test
-    void aTreeMovesToAnotherFileSystemWithItsLinksAndModes() throws IOException {
+    void a_tree_moves_to_another_file_system_with_its_links_and_modes() throws IOException {
         Path memory = Path.of("/dev/shm");
         assumeTrue(Files.isWritable(memory));
         Path from = folder.resolve("wal");

@@ -71,7 +71,7 @@ class DataReplacementTest {
     }
 
     @Test
-    void leftoversWithoutARecordAreLeftAlone() throws IOException {
+    void leftovers_without_an_intent_are_left_alone() throws IOException {
         file("volume/data/PG_VERSION");
         file("volume/data/base/1/1259");
         assertThat(site().store.replacementObstacle().orElseThrow().text())
@@ -82,7 +82,7 @@ class DataReplacementTest {
     }
 
     @Test
-    void aRestartedAgentDeletesWhatItsRecordCovers() throws Exception {
+    void a_restarted_agent_deletes_what_its_intent_covers() throws Exception {
         Path foreign = file("taken/segment");
         start(Intent.Kind.CLONE, "wal", "taken");
         Path copied = file("wal/segment");
@@ -100,7 +100,7 @@ class DataReplacementTest {
     }
 
     @Test
-    void aClusterInTheDirectoryOfAnInterruptedCloneIsMovedAsideWithItsWal() throws Exception {
+    void a_cluster_in_the_directory_of_an_interrupted_clone_is_moved_aside_with_its_wal() throws Exception {
         start(Intent.Kind.CLONE, "wal");
         file("volume/data/backup_manifest.tmp");
         file("volume/data/global/pg_control");
@@ -122,7 +122,7 @@ class DataReplacementTest {
             named = "user.name",
             matches = "root",
             disabledReason = "root ignores file permissions")
-    void aClusterThatCannotBeMovedAsideIsDeletedOnlyOnRequest() throws Exception {
+    void a_cluster_that_cannot_be_moved_aside_is_deleted_only_on_request() throws Exception {
         Path volume = Files.createDirectories(folder.resolve("volume/data")).getParent();
         Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("r-x------"));
         try {
@@ -134,7 +134,7 @@ class DataReplacementTest {
             assertThat(control).exists();
 
             DataReplacement requested = site().store.plan(Intent.Kind.CLONE);
-            requested.deletesAnyCluster();
+            requested.allowDeletingAnyCluster();
             requested.start(List.of(), List.of(), "of a test");
             assertThat(control).doesNotExist();
         } finally {
@@ -144,7 +144,7 @@ class DataReplacementTest {
 
     /// A step after the method may fail each time, and the copies would fill the disk.
     @Test
-    void theAgentsOwnCompleteCopyIsNotKept() throws Exception {
+    void the_agents_own_complete_copy_is_not_kept() throws Exception {
         DataStore store = site().store;
         store.plan(Intent.Kind.CLONE).start(List.of(), List.of(), "of a test");
         Path control = file("volume/data/global/pg_control");
@@ -157,12 +157,12 @@ class DataReplacementTest {
     }
 
     @Test
-    void aMethodThatKeepsDataResumesOnItsOwnFilesButNotOnThoseOfAnOperator() throws Exception {
+    void a_method_that_keeps_data_resumes_on_its_own_files_but_not_on_those_of_an_operator() throws Exception {
         Path control = file("volume/data/global/pg_control");
         site().store.plan(Intent.Kind.CLONE).startInPlace();
         site().store.plan(Intent.Kind.CLONE).startInPlace();
         assertThat(control).exists();
-        assertThat(site().store.withKeptFiles("it failed")).isEqualTo("it failed");
+        assertThat(site().store.withKeptFilesHint("it failed")).isEqualTo("it failed");
 
         Files.writeString(control, "of an operator");
         site().store.plan(Intent.Kind.CLONE).startInPlace();
@@ -170,11 +170,11 @@ class DataReplacementTest {
         assertThat(control).doesNotExist();
         assertThat(folder.resolve("volume/data.kept/global/pg_control"))
                 .hasContent("of an operator");
-        assertThat(site().store.withKeptFiles("it failed")).contains("it failed", "data.kept");
+        assertThat(site().store.withKeptFilesHint("it failed")).contains("it failed", "data.kept");
     }
 
     @Test
-    void aRecordCoversTheFilesThatAMethodHasLeft() throws Exception {
+    void an_intent_covers_the_files_that_a_method_has_left() throws Exception {
         start(Intent.Kind.CLONE);
         file("volume/data/backup.manifest");
         assertThat(site().store.replacementObstacle()).isEmpty();
@@ -185,7 +185,7 @@ class DataReplacementTest {
     }
 
     @Test
-    void aRecordDoesNotCoverDataOnWhichAServerHasRunSince() throws Exception {
+    void an_intent_does_not_cover_data_on_which_a_server_has_run_since() throws Exception {
         start(Intent.Kind.CLONE);
         file("volume/data/PG_VERSION");
         FileTime recorded = Files.getLastModifiedTime(folder.resolve("volume/data.intent"));
@@ -198,7 +198,7 @@ class DataReplacementTest {
     }
 
     @Test
-    void aRecordDoesNotCoverAnotherDirectoryOfThatName() throws Exception {
+    void an_intent_does_not_cover_another_directory_with_the_same_name() throws Exception {
         Path root = Files.createDirectories(folder.resolve("volume/data"));
         start(Intent.Kind.CLONE);
         Files.move(root, folder.resolve("before"));
@@ -209,7 +209,7 @@ class DataReplacementTest {
     }
 
     @Test
-    void aRecordFromBeforeThereWasADirectoryDoesNotCoverAnOlderOne() throws Exception {
+    void an_intent_for_a_missing_directory_does_not_cover_an_older_directory() throws Exception {
         file("before/PG_VERSION");
         Path control = file("before/global/pg_control");
         start(Intent.Kind.CLONE);
@@ -223,7 +223,7 @@ class DataReplacementTest {
     }
 
     @Test
-    void dataRestoredAfterAFailedCloneIsNotCovered() throws Exception {
+    void data_restored_after_a_failed_clone_is_not_covered() throws Exception {
         start(Intent.Kind.CLONE).abandon("it failed");
         file("volume/data/PG_VERSION");
 
@@ -236,7 +236,7 @@ class DataReplacementTest {
             named = "user.name",
             matches = "root",
             disabledReason = "root ignores file permissions")
-    void theRecordGoesBesideThePasswordFileWhereTheParentIsReadOnly() throws Exception {
+    void the_intent_file_goes_beside_the_password_file_if_the_parent_is_read_only() throws Exception {
         Path volume = Files.createDirectories(folder.resolve("volume/data")).getParent();
         Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("r-x------"));
         try {
@@ -248,7 +248,7 @@ class DataReplacementTest {
     }
 
     @Test
-    void otherVersionsInATablespaceStay() throws Exception {
+    void other_versions_in_a_tablespace_stay() throws Exception {
         file("volume/data/PG_VERSION");
         Path ours = file("space/PG_15_202209061/5/16385");
         Path upgraded = file("space/PG_17_202406281/5/16385");
@@ -261,7 +261,7 @@ class DataReplacementTest {
     }
 
     @Test
-    void theNoteOfAnEarlierReleaseIsHonouredWhenTheDataIsReplaced() throws Exception {
+    void the_note_of_an_earlier_release_is_honoured_when_the_data_is_replaced() throws Exception {
         file("volume/data/PG_VERSION");
         Path copied = file("space/PG_15_202209061/5/1255");
         Path note =
@@ -275,7 +275,7 @@ class DataReplacementTest {
     }
 
     @Test
-    void theWalLinkOutlivesAFailedAttemptAndAMethodThatIgnoresIt() throws Exception {
+    void the_wal_link_outlives_a_failed_attempt_and_a_method_that_ignores_it() throws Exception {
         file("volume/data/PG_VERSION");
         Path old = file("wal/old");
         link("pg_wal", "wal");
@@ -292,7 +292,7 @@ class DataReplacementTest {
 
     /// At the top of a file system it belongs to root and can't be opened.
     @Test
-    void lostAndFoundIsLeftAlone() throws Exception {
+    void lost_and_found_is_left_alone() throws Exception {
         Path version = file("volume/data/PG_VERSION");
         Path found = Files.createDirectory(version.resolveSibling("lost+found"));
         Files.setPosixFilePermissions(found, Set.of());
@@ -305,7 +305,7 @@ class DataReplacementTest {
     }
 
     @Test
-    void everyFailedBootstrapIsKeptUpToALimit() throws Exception {
+    void every_failed_bootstrap_is_kept_up_to_a_limit() throws Exception {
         Path live = file("space/PG_15_202209061/5/16385");
         for (int attempt = 1; attempt <= 5; attempt++) {
             assertThat(DataRemoval.tooManyFailures(site().data)).isEmpty();
@@ -328,7 +328,7 @@ class DataReplacementTest {
     }
 
     @Test
-    void aRecordDoesNotCoverAVolumeThatWasMountedLater() throws Exception {
+    void an_intent_does_not_cover_a_volume_that_was_mounted_later() throws Exception {
         Files.createDirectories(folder.resolve("volume/data"));
         start(Intent.Kind.CLONE, "wal");
         Path record = folder.resolve("volume/data.intent");
@@ -342,7 +342,7 @@ class DataReplacementTest {
     }
 
     @Test
-    void aRecordThatIsDeletedWhileItIsReadCausesNoWarning() throws Exception {
+    void an_intent_file_that_is_deleted_while_it_is_read_causes_no_warning() throws Exception {
         List<String> warnings = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger(IntentFile.class.getName());
         log.setFilter(line -> !warnings.add(line.getMessage()));

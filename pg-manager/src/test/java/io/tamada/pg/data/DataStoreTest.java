@@ -62,19 +62,19 @@ class DataStoreTest {
     }
 
     @Test
-    void withoutARecordTheFilesDecide() throws IOException {
+    void without_an_intent_the_state_follows_from_the_files() throws IOException {
         assertThat(store.state()).isEqualTo(new DataState.Empty());
         file("tamada.history");
         file("patroni.dynamic.json.restored");
-        assertThat(store.state()).isInstanceOf(DataState.Remains.class);
+        assertThat(store.state()).isInstanceOf(DataState.PartialCluster.class);
         assertThat(store.fillObstacle()).isEmpty();
         cluster();
-        assertThat(store.state()).isEqualTo(new DataState.Whole());
-        assertThat(store.absence()).isNull();
+        assertThat(store.state()).isEqualTo(new DataState.CompleteCluster());
+        assertThat(store.noDataResult()).isNull();
     }
 
     @Test
-    void aDirectoryWithTheAgentsConfigurationIsNotTakenForData() throws IOException {
+    void a_directory_with_the_agents_configuration_is_not_taken_for_data() throws IOException {
         file("tamada.yml");
 
         assertThat(store.state()).isInstanceOf(DataState.Foreign.class);
@@ -82,35 +82,35 @@ class DataStoreTest {
     }
 
     @Test
-    void aCloneIsNotStartedUntilItIsCommitted() throws Exception {
+    void a_clone_is_not_started_until_it_is_committed() throws Exception {
         DataReplacement clone = store.plan(Intent.Kind.CLONE);
         clone.start(List.of(), List.of(), "of a test");
         cluster();
         assertThat(store.state().startObstacle().orElseThrow().text())
                 .contains("interrupted clone");
-        assertThat(store.absence()).isEqualTo(new LocalPostgres.NoData(null));
+        assertThat(store.noDataResult()).isEqualTo(new LocalPostgres.NoData(null));
 
         store.commitClone(clone);
         store.observe();
 
-        assertThat(store.state()).isEqualTo(new DataState.Whole());
+        assertThat(store.state()).isEqualTo(new DataState.CompleteCluster());
         assertThat(store.isCopy()).isTrue();
     }
 
     /// The engine may have seen the server just before the task stopped it.
     @Test
-    void aLateReportOfARunningServerLeavesTheRecordOfAClone() throws Exception {
+    void a_late_report_of_a_running_server_does_not_remove_the_intent_of_a_clone() throws Exception {
         cluster();
         try (var _ = store.filling()) {
             store.plan(Intent.Kind.CLONE).start(List.of(), List.of(), "of a test");
-            store.serverRuns();
+            store.onServerRunning();
         }
 
         assertThat(store.state()).isEqualTo(new DataState.Filling(false));
     }
 
     @Test
-    void theJournalNamesWhatWasDeletedAndNothingElse() throws Exception {
+    void the_journal_names_what_was_deleted_and_nothing_else() throws Exception {
         cluster();
         DataReplacement clone = store.plan(Intent.Kind.CLONE);
         clone.start(List.of(), List.of(), "of a test");
@@ -126,7 +126,7 @@ class DataStoreTest {
     }
 
     @Test
-    void aVersionIsDeletedWithACopyOfLostAndFound() throws IOException {
+    void a_version_is_deleted_with_a_copy_of_lost_and_found() throws IOException {
         file("lost+found/1");
 
         store.delete(Action.DELETE_OLD_VERSION, "of a test", List.of(root));

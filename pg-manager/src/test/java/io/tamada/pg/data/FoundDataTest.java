@@ -19,7 +19,7 @@ class FoundDataTest {
     @TempDir private Path folder;
 
     @Test
-    void crashRecoveryFindsASeparateConfigurationWithoutTheLastOptions() throws Exception {
+    void crash_recovery_finds_a_separate_configuration_without_the_last_options() throws Exception {
         try (TestServer server =
                 new TestServer(
                         "one", folder, Map.of("config_dir", folder.resolve("etc").toString()))) {
@@ -33,7 +33,7 @@ class FoundDataTest {
     }
 
     @Test
-    void dataThatAppearsBetweenTheProbeAndTheCloneIsKept() throws Exception {
+    void data_that_appears_between_the_probe_and_the_clone_is_kept() throws Exception {
         try (TestServer server = new TestServer("one", folder)) {
             assertThat(server.look()).isInstanceOf(LocalPostgres.NoData.class);
             Files.createFile(

@@ -28,7 +28,7 @@ class ManyFilesTest {
     }
 
     @Test
-    void aDirectoryWhosePathsExceedTheHeapIsDeleted() throws Exception {
+    void a_directory_whose_paths_exceed_the_heap_is_deleted() throws Exception {
         Path database = Files.createDirectories(folder.resolve(("d".repeat(200) + "/").repeat(10)));
         for (int i = 0; i < 10_000; i++) {
             Files.createFile(database.resolve(Integer.toString(i)));

@@ -47,7 +47,7 @@ class RewoundWalTest {
     }
 
     @Test
-    void onlyTheWalOfTheSourcesHistoryIsLeft() throws IOException {
+    void only_the_wal_of_the_sources_history_is_left() throws IOException {
         Path shared = segment(1, 2);
         Path fork = segment(1, 3);
         Path inArchive = Files.createLink(data.resolve("archived"), fork);
@@ -70,7 +70,7 @@ class RewoundWalTest {
     }
 
     @Test
-    void aTimelineEndsWhereALaterRecoveryLeftIt() throws IOException {
+    void a_timeline_ends_where_a_later_recovery_left_it() throws IOException {
         Path fork = segment(1, 3);
 
         erase(3, "1\t0/305000\tsecond point\n2\t0/302000\tfirst point\n", Map.of());
@@ -79,7 +79,7 @@ class RewoundWalTest {
     }
 
     @Test
-    void anotherBranchWithTheSameNumberIsRemoved() throws IOException {
+    void wal_of_a_different_timeline_with_the_same_number_is_removed() throws IOException {
         String history = "1\t0/305000\tno target\n2\t0/700100\tno target\n";
         Path first = segment(2, 3);
 

@@ -64,7 +64,7 @@ class SidePlacesTest {
     }
 
     @Test
-    void theRecordStaysWhenTwoPlacesAreTheSameDirectory() throws Exception {
+    void the_intent_file_is_kept_when_two_locations_are_the_same_directory() throws Exception {
         DataStore store =
                 storeWithPasswordFileIn(Files.createSymbolicLink(folder.resolve("link"), home));
 
@@ -74,7 +74,7 @@ class SidePlacesTest {
     }
 
     @Test
-    void keysAreKeptInTheHomeDirectoryRatherThanBesideThePasswordFile() throws Exception {
+    void keys_are_kept_in_the_home_directory_rather_than_beside_the_password_file() throws Exception {
         Path temporary = Files.createDirectory(folder.resolve("tmp"));
         Files.writeString(root.resolve("server.key"), "own");
         // The configuration names no other files.

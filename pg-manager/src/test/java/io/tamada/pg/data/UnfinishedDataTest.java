@@ -35,7 +35,7 @@ class UnfinishedDataTest {
             named = "user.name",
             matches = "root",
             disabledReason = "root ignores file permissions")
-    void whatACancelledDeletionLeavesIsNoCluster() throws IOException {
+    void the_leftovers_of_a_cancelled_deletion_are_not_a_cluster() throws IOException {
         DataDirectory data = cluster();
         Path tablespace = Files.createDirectories(folder.resolve("tablespace"));
         Path locked = Files.createDirectories(tablespace.resolve("PG_17_202406281/16384"));
@@ -66,7 +66,7 @@ class UnfinishedDataTest {
             named = "user.name",
             matches = "root",
             disabledReason = "root ignores file permissions")
-    void whatCantBeLookedAtIsNotTakenForAbsent() throws IOException {
+    void unreadable_data_is_not_treated_as_missing() throws IOException {
         DataDirectory data = cluster();
         Files.setPosixFilePermissions(
                 data.file("global"), PosixFilePermissions.fromString("---------"));
@@ -83,7 +83,7 @@ class UnfinishedDataTest {
     }
 
     @Test
-    void aBaseBackupThatBrokeOffBeforeItWasOnTheDiskIsNoCluster() throws IOException {
+    void a_base_backup_that_was_interrupted_before_its_flush_is_not_a_cluster() throws IOException {
         DataDirectory data = cluster();
         Files.writeString(data.file("backup_label"), "START WAL LOCATION: 0/2000028");
         Files.writeString(data.file("backup_manifest.tmp"), "{}");

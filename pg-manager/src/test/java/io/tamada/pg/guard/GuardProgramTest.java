@@ -21,7 +21,7 @@ class GuardProgramTest {
     @TempDir private Path folder;
 
     @Test
-    void theProgramInTheJarRunsFromTheFirstUsableDirectoryAndLeavesNothing() throws Exception {
+    void the_program_in_the_jar_runs_from_the_first_usable_directory_and_leaves_nothing() throws Exception {
         try (GuardProgram program =
                 GuardProgram.extract(OWN, List.of(folder.resolve("missing"), folder))) {
             Process guard =
@@ -34,7 +34,7 @@ class GuardProgramTest {
     }
 
     @Test
-    void withoutAUsableDirectoryOrABuildTheErrorSaysWhatToDo() {
+    void without_a_usable_directory_or_a_build_the_error_says_what_to_do() {
         assertThatThrownBy(() -> GuardProgram.extract(OWN, List.of(folder.resolve("missing"))))
                 .hasMessageContainingAll("missing", "-Dtamada.native.dir", "noexec");
         assertThatThrownBy(() -> GuardProgram.extract("sparc", List.of(folder)))

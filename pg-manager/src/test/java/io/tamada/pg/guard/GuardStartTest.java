@@ -48,7 +48,7 @@ class GuardStartTest {
     }
 
     @Test
-    void whatCouldNotBePublishedAtFirstIsTriedAgain() throws Exception {
+    void a_failed_write_of_the_state_file_is_retried() throws Exception {
         programIs("echo ready; exec sleep 20");
         Files.createDirectory(published);
         LeaseGuard guard =
@@ -64,7 +64,7 @@ class GuardStartTest {
     @Test
     @Timeout(60)
     @Tag("slow")
-    void aProgramThatHangsIsGivenUp() throws Exception {
+    void a_program_that_hangs_is_given_up() throws Exception {
         programIs("exec sleep 600");
         GuardFile file = GuardFile.open(published);
         assertThatThrownBy(() -> GuardProcess.start(program, file, 1, data, "postgres"))

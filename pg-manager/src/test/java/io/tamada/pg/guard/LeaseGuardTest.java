@@ -91,7 +91,7 @@ class LeaseGuardTest {
     }
 
     @Test
-    void theServerOfAKilledAgentIsStoppedBeforeAnotherMemberLeads() throws Exception {
+    void the_server_of_a_killed_agent_is_stopped_before_another_member_leads() throws Exception {
         ProcessHandle guard = theGuard();
         try (Takeover takeover = new Takeover(server)) {
             long due = TIME.nanos() + SHORT.minus(LeaseMargins.GUARD).toNanos();
@@ -109,7 +109,7 @@ class LeaseGuardTest {
     /// `bin_name.postgres` may name a script, and the process is then called otherwise; or the
     /// script has taken the program's own name.
     @Test
-    void aServerThatIsStartedByAScriptIsStoppedToo() throws Exception {
+    void a_server_that_is_started_by_a_script_is_stopped_too() throws Exception {
         Path wrapped =
                 Files.copy(Path.of("/bin/sleep").toRealPath(), folder.resolve(".postgres-wrapped"));
         Process session =
@@ -128,7 +128,7 @@ class LeaseGuardTest {
     }
 
     @Test
-    void theServerOfAFrozenAgentIsStoppedAndStaysDownUntilTheAgentStandsDown() throws Exception {
+    void the_server_of_a_frozen_agent_is_stopped_and_stays_down_until_the_agent_stands_down() throws Exception {
         try (Takeover takeover = new Takeover(server)) {
             Deadline expiry = agent.lead(SHORT);
             Freezer.freeze(agent.handle());
@@ -146,7 +146,7 @@ class LeaseGuardTest {
     }
 
     @Test
-    void aRenewedLeaseAndAnAgentThatStoodDownLeaveTheServerAlone() throws Exception {
+    void a_renewed_lease_and_an_agent_that_stood_down_leave_the_server_alone() throws Exception {
         long postmaster = server.postmasterPid();
         ProcessHandle guard = theGuard();
         Freezer.freeze(guard);
@@ -165,7 +165,7 @@ class LeaseGuardTest {
     }
 
     @Test
-    void theNextAgentsGuardReplacesTheLastOnesWithoutAGap() throws Exception {
+    void the_next_agents_guard_replaces_the_last_ones_without_a_gap() throws Exception {
         long postmaster = server.postmasterPid();
         agent.lead(LONG);
         ProcessHandle old = theGuard();
@@ -194,7 +194,7 @@ class LeaseGuardTest {
     }
 
     @Test
-    void aGuardThatIsKilledIsReplaced() throws Exception {
+    void a_guard_that_is_killed_is_replaced() throws Exception {
         agent.lead(LONG);
         ProcessHandle first = theGuard();
         // As systemd-logind does when the user logs out.
@@ -215,7 +215,7 @@ class LeaseGuardTest {
     }
 
     @Test
-    void aDeadlineOutlastsTheLossOfItsFile() throws Exception {
+    void a_deadline_outlasts_the_loss_of_its_file() throws Exception {
         agent.lead(LONG);
         ProcessHandle guard = theGuard();
         Freezer.freeze(guard);
@@ -231,7 +231,7 @@ class LeaseGuardTest {
     }
 
     @Test
-    void aGuardThatWakesLateStrikesAtOnce() throws Exception {
+    void a_guard_that_wakes_late_stops_the_server_immediately() throws Exception {
         agent.lead(LONG);
         ProcessHandle guard = theGuard();
         try (Takeover takeover = new Takeover(server)) {
@@ -247,7 +247,7 @@ class LeaseGuardTest {
     }
 
     @Test
-    void anotherServerAndTheNewOwnerOfANumberAreLeftAlone() throws Exception {
+    void another_server_and_a_process_with_a_reused_pid_are_left_alone() throws Exception {
         Process stranger =
                 new ProcessBuilder("sleep", "600").directory(server.data().toFile()).start();
         TestServer other = new TestServer("other", folder);
@@ -271,7 +271,7 @@ class LeaseGuardTest {
     }
 
     @Test
-    void itIsSmall() throws Exception {
+    void the_guard_uses_little_memory() throws Exception {
         agent.lead(LONG);
         List<String> status =
                 Files.readAllLines(Path.of("/proc", Long.toString(theGuard().pid()), "status"));
@@ -284,7 +284,7 @@ class LeaseGuardTest {
     }
 
     @Test
-    void withoutTheProgramOnlyARequiredGuardKeepsFromLeading() throws Exception {
+    void a_missing_program_prevents_leading_only_if_the_guard_is_required() throws Exception {
         String home = System.getProperty("tamada.home");
         System.clearProperty("tamada.home");
         System.setProperty("tamada.native.dir", folder.resolve("missing").toString());

@@ -60,7 +60,7 @@ class MachineWatchdogTest {
     }
 
     @Test
-    void it_is_armed_fed_with_each_renewed_lease_and_disarmed() throws IOException {
+    void the_watchdog_is_armed_kept_alive_at_each_renewal_and_disarmed() throws IOException {
         MachineWatchdog watchdog = watchdog();
         assertThat(watchdog.isHealthy()).isTrue();
         watchdog.keepAlive(edgeIn(TTL));
@@ -91,7 +91,7 @@ class MachineWatchdogTest {
 
     @ParameterizedTest
     @CsvSource({"3, 5", "5, 5", "5, 1", "5, -1", "8, 5", "10, 0", "30, 5", "30, -1", "30, 29"})
-    void it_fires_after_the_turn_of_the_guard_and_never_after_the_lease(int ttl, int margin)
+    void the_watchdog_fires_after_the_lease_guard_and_before_lease_expiry(int ttl, int margin)
             throws IOException {
         try (MachineWatchdog watchdog = watchdog("safety_margin", margin)) {
             watchdog.keepAlive(edgeIn(Duration.ofSeconds(ttl)));
@@ -99,7 +99,7 @@ class MachineWatchdogTest {
             long firesAt = 0;
             String before = "";
             for (long now = 0; now < ttl * 1000L; now += 50) {
-                watchdog.engineTurns();
+                watchdog.onCycle();
                 long timeout =
                         1000 * Long.parseLong(told().replaceFirst("(?s).*=(\\d+)\n1*", "$1"));
                 firesAt = told().equals(before) ? firesAt : now + timeout;
@@ -166,7 +166,7 @@ class MachineWatchdogTest {
     }
 
     @Test
-    void a_changed_ttl_is_told_with_the_next_renewal() throws IOException {
+    void a_changed_ttl_takes_effect_at_the_next_renewal() throws IOException {
         MachineWatchdog watchdog = watchdog("safety_margin", -1);
         watchdog.activate(TTL, LOOP_WAIT);
         watchdog.activate(Duration.ofSeconds(40), LOOP_WAIT);
@@ -186,7 +186,7 @@ class MachineWatchdogTest {
     }
 
     @Test
-    void without_a_device_only_who_requires_one_can_t_lead() {
+    void a_missing_device_prevents_leading_only_if_it_is_required() {
         String missing = folder.resolve("missing").toString();
         MachineWatchdog required = watchdog("device", missing);
         assertThat(required.isHealthy()).isFalse();
@@ -197,13 +197,13 @@ class MachineWatchdogTest {
     }
 
     @Test
-    void a_file_is_no_watchdog_of_the_kernel() throws IOException {
+    void a_regular_file_is_rejected_as_a_kernel_watchdog() throws IOException {
         assertThat(watchdog("driver", "default").activate(TTL, LOOP_WAIT)).isFalse();
         assertThat(told()).isEmpty();
     }
 
     @Test
-    void a_pipe_that_nobody_reads_blocks_nobody() throws Exception {
+    void a_pipe_without_a_reader_does_not_block() throws Exception {
         Path pipe = folder.resolve("pipe");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
         MachineWatchdog watchdog =
@@ -212,7 +212,7 @@ class MachineWatchdogTest {
     }
 
     @Test
-    void off_is_off_also_when_it_comes_by_a_reload() throws IOException {
+    void mode_off_takes_effect_on_reload() throws IOException {
         assertThat(watchdog("mode", "off").activate(TTL, LOOP_WAIT)).isTrue();
         assertThat(told()).isEmpty();
 
@@ -236,7 +236,7 @@ class MachineWatchdogTest {
     }
 
     @Test
-    void an_unknown_driver_is_named() {
+    void the_error_names_an_unknown_driver() {
         assertThatThrownBy(() -> settings("driver", "ipmi"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("watchdog.driver: ipmi");

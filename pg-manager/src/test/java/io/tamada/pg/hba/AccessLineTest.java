@@ -12,7 +12,7 @@ class AccessLineTest {
     }
 
     @Test
-    void whatIsQuotedStaysAsItIs() {
+    void quoted_text_is_unchanged() {
         assertThat(
                         compact(
                                 true,
@@ -24,7 +24,7 @@ class AccessLineTest {
     }
 
     @Test
-    void aBackslashContinuesEvenACommentWhereTheServerDoesThat() {
+    void a_backslash_continues_even_a_comment_where_the_server_does_that() {
         String[] lines = {"# off \\", "a", "b \\", "  c", "d\\ ", "e"};
 
         assertThat(compact(true, lines)).containsExactly("b c", "d\\ #", "e");

@@ -61,7 +61,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void aHungPostmasterIsNoticedThoughTheSessionWorks() {
+    void a_hung_postmaster_is_noticed_though_the_session_works() {
         TestServer one = checked(Map.of());
 
         postmaster(one).signal(Signal.STOP);
@@ -73,7 +73,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void aHungPostmasterIsNoticedWhileThePasswordIsRefused() {
+    void a_hung_postmaster_is_noticed_while_the_password_is_refused() {
         TestServer one = checked(Map.of());
         one.sql("ALTER ROLE CURRENT_USER PASSWORD 'another'");
         one.awaitConnections(Cause.LOGIN_REFUSED);
@@ -86,7 +86,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void aServerWhoseBackendsCanNotStartAcceptsNobody() {
+    void a_server_whose_backends_can_not_start_accepts_nobody() {
         TestServer one = checked(Map.of());
 
         one.sql("ALTER DATABASE postgres SET session_preload_libraries = 'missing'");
@@ -95,7 +95,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void aDeletedSocketFileIsOnlyTheAgentsTrouble() throws IOException {
+    void a_deleted_socket_file_affects_only_monitoring() throws IOException {
         TestServer one = checked(Map.of("use_unix_socket", true));
 
         Files.delete(folder.resolve(".s.PGSQL." + one.port));
@@ -104,7 +104,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void aRejectedPasswordIsKnownAfterTheFirstLook() {
+    void a_rejected_password_is_known_after_the_first_probe() {
         TestServer one = checked(Map.of());
         assertThat(one.manager.wasPasswordRejected()).isFalse();
         one.sql("ALTER ROLE CURRENT_USER PASSWORD 'another'");
@@ -116,7 +116,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void aRuleThatLocksTheAgentOutIsTakenBackWithoutALogin() {
+    void a_rule_that_locks_the_agent_out_is_reverted_without_a_login() {
         TestServer one = checked(Map.of());
         one.section.put("trial_start", false);
         Object good = one.section.put("pg_hba", List.of("host all all all reject"));
@@ -132,7 +132,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void oneCheckpointIsInFlightAndOneThatTimesOutIsCancelled() throws InterruptedException {
+    void one_checkpoint_is_in_flight_and_one_that_times_out_is_cancelled() throws InterruptedException {
         TestServer one = checked(Map.of());
         one.process(CHECKPOINTER).signal(Signal.STOP);
 
@@ -150,7 +150,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void aShutdownThatAFrozenSessionBlocksBecomesImmediate() throws SQLException {
+    void a_shutdown_that_a_frozen_session_blocks_becomes_immediate() throws SQLException {
         TestServer one = checked(Map.of("pg_ctl_timeout", 5));
         try (Connection client = one.connect(one.serverSettings().superuser)) {
             one.process("SELECT " + Sql.one(client, "SELECT pg_backend_pid()")).signal(Signal.STOP);
@@ -162,7 +162,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void aFrozenStandbyDoesNotHoldUpTheShutdown() {
+    void a_frozen_standby_does_not_hold_up_the_shutdown() {
         TestServer one =
                 server("one", Map.of("parameters", parameters(Map.of("wal_sender_timeout", 0))));
         TestServer two = server("two");
@@ -178,7 +178,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void withoutProcessTitlesAShutdownEndsOnlyTheSenderOfAStandbyThatStoppedReading() {
+    void without_process_titles_a_shutdown_ends_only_the_sender_of_a_standby_that_stopped_reading() {
         TestServer one =
                 server(
                         "one",
@@ -213,7 +213,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void withoutProcessTitlesAReceiverThatIsSlowToExitDoesNotForceAnImmediateShutdown() {
+    void without_process_titles_a_receiver_that_is_slow_to_exit_does_not_force_an_immediate_shutdown() {
         TestServer one = server("one");
         TestServer two = server("two", withoutTitles());
         one.bootstrap(two);
@@ -233,7 +233,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void withoutProcessTitlesAnyClientMayBeLoggedInOrWaitingToBe() throws SQLException {
+    void without_process_titles_any_client_may_be_logged_in_or_waiting_to_be() throws SQLException {
         TestServer one = checked(withoutTitles());
         try (Connection client = one.connect(one.serverSettings().superuser)) {
             OsProcess backend = one.process("SELECT " + Sql.one(client, "SELECT pg_backend_pid()"));
@@ -241,7 +241,7 @@ class BlockedServerTest extends ServerFixture {
 
             assertThat(processes).filteredOn(ServerProcesses::isSession).containsOnly(backend);
             assertThat(processes).filteredOn(ServerProcesses::isLoginWaiting).containsOnly(backend);
-            assertThat(processes).noneMatch(ServerProcesses::isLoginLockedOut);
+            assertThat(processes).noneMatch(ServerProcesses::isLoginWaitingForLock);
         }
     }
 
@@ -250,7 +250,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void aQueryOnTheStandbyDoesNotHoldUpThePromotion() throws SQLException {
+    void a_query_on_the_standby_does_not_hold_up_the_promotion() throws SQLException {
         TestServer one = server("one");
         TestServer two =
                 server(
@@ -280,7 +280,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void aStalledPromotionIsMeasured() {
+    void a_stalled_promotion_is_measured() {
         TestServer one = server("one");
         TestServer two = server("two");
         one.bootstrap(two);
@@ -301,7 +301,7 @@ class BlockedServerTest extends ServerFixture {
     }
 
     @Test
-    void aRecoveryThatMakesProgressOutlastsItsTimeout() throws IOException {
+    void a_recovery_that_makes_progress_outlasts_its_timeout() throws IOException {
         Path busy = Files.createFile(folder.resolve("busy"));
         Path started = folder.resolve("started");
         String copies =

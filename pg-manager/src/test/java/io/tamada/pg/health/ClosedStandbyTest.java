@@ -115,7 +115,7 @@ class ClosedStandbyTest extends ServerFixture {
     }
 
     @Test
-    void itsPositionIsTheEndOfItsWal() throws InterruptedException {
+    void its_position_is_the_end_of_its_wal() throws InterruptedException {
         Random random = new Random(1);
         for (int i = 0; i < 12; i++) {
             primary.sql(
@@ -139,7 +139,7 @@ class ClosedStandbyTest extends ServerFixture {
     }
 
     @Test
-    void itIsRecognizedWhileItWaitsForASlowArchive() throws IOException {
+    void it_is_recognized_while_it_waits_for_a_slow_archive() throws IOException {
         primary.sql("INSERT INTO public.t VALUES (0)");
         Lsn committed = awaitSamePosition();
         assertThat(primary.manager.fence(primary.soon())).isTrue();
@@ -158,7 +158,7 @@ class ClosedStandbyTest extends ServerFixture {
     }
 
     @Test
-    void itKnowsItsPositionOnALaterTimelineWithoutAStream() throws SQLException {
+    void it_knows_its_position_on_a_later_timeline_without_a_stream() throws SQLException {
         // A prepared transaction outlasts a promotion.
         Sql.execute(batch, "PREPARE TRANSACTION 'batch'");
         // A shutdown checkpoint would open the standby.
@@ -186,7 +186,7 @@ class ClosedStandbyTest extends ServerFixture {
 
     /// Linux hides the open files of a program that has file capabilities, or cannot be read.
     @Test
-    void itStreamsAlthoughItsOpenFilesAreHidden() throws IOException {
+    void it_streams_although_its_open_files_are_hidden() throws IOException {
         Path installed = Path.of(standby.site().binaries.path("postgres"));
         Path hidden = amongLinks(installed, folder.resolve("hidden"));
         Files.setPosixFilePermissions(
@@ -238,7 +238,7 @@ class ClosedStandbyTest extends ServerFixture {
     }
 
     @Test
-    void itOpensWhenTheTransactionEnds() throws SQLException {
+    void it_opens_when_the_transaction_ends() throws SQLException {
         Sql.execute(batch, "COMMIT");
         primary.sql("CHECKPOINT");
 
@@ -250,7 +250,7 @@ class ClosedStandbyTest extends ServerFixture {
     }
 
     @Test
-    void itIsPromotedWithItsCommitsAndItsSynchronousStandbys() {
+    void it_is_promoted_with_its_commits_and_its_synchronous_standbys() {
         primary.sql("INSERT INTO public.t VALUES (0)");
         awaitSamePosition();
         assertThat(primary.manager.fence(primary.soon())).isTrue();

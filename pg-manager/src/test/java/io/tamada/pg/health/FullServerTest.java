@@ -34,7 +34,7 @@ class FullServerTest extends ServerFixture {
     }
 
     @Test
-    void aNewAgentMonitorsAndReconfiguresWithoutAFreeConnection() throws Exception {
+    void a_new_agent_monitors_and_reconfigures_without_a_free_connection() throws Exception {
         TestServer one = narrowServer("one");
         one.bootstrap();
         one.section.put("parameters", parameters(Map.of("work_mem", "7MB", "max_connections", 25)));
@@ -58,7 +58,7 @@ class FullServerTest extends ServerFixture {
     }
 
     @Test
-    void aStandbyFollowsAndIsPromotedWithoutAFreeConnection() {
+    void a_standby_follows_and_is_promoted_without_a_free_connection() {
         TestServer one = narrowServer("one");
         TestServer two = narrowServer("two");
         one.bootstrap(two);

@@ -15,7 +15,7 @@ import io.tamada.ha.port.TaskResult;
 import io.tamada.pg.ServerParts;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.os.Background;
-import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ChangeNotifier;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -98,7 +98,7 @@ class MissingWalTest {
     }
 
     @Test
-    void itIsToldUntilTheDataIsCopiedAnew() {
+    void missing_wal_is_reported_until_the_standby_is_cloned_again() {
         assertThat(standby.apply(new PostgresOrder.Follow(Upstream.none(), false)))
                 .isEqualTo(OrderResult.DONE);
         standby.await("detached", s -> s instanceof LocalPostgres.Standby b && !b.isStreaming());
@@ -118,7 +118,7 @@ class MissingWalTest {
     }
 
     @Test
-    void aServerThatNeverGetsConsistentTellsItToo() throws IOException {
+    void missing_wal_is_reported_for_a_server_that_never_becomes_consistent() throws IOException {
         standby.succeed(new PostgresTask.Stop(Mode.FAST, false, null, Reason.SHUTDOWN));
         primaryThrowsWalAway();
         try (DirectoryStream<Path> files =
@@ -137,7 +137,7 @@ class MissingWalTest {
     }
 
     @Test
-    void walOnTheDiskOfADelayedStandbyIsNotMissing() throws Exception {
+    void wal_on_the_disk_of_a_delayed_standby_is_not_missing() throws Exception {
         standby.section.put("recovery_conf", Map.of("recovery_min_apply_delay", "1h"));
         standby.restartAgent();
         standby.succeed(new PostgresTask.Restart(primary.upstream(), TestServer.PATIENCE));
@@ -160,17 +160,17 @@ class MissingWalTest {
                         site.instance,
                         site.logins,
                         new LocalWal(site.instance, site.sql),
-                        new Changes());
+                        new ChangeNotifier());
         MissingWalDetector.Source source =
                 new MissingWalDetector.Source(
                         primary.upstream(), primary.serverSettings().listen, false, end);
 
-        assertThat(detector.examine(source).gone()).isNull();
+        assertThat(detector.examine(source).removedSegment()).isNull();
 
         standby.sql("ALTER SYSTEM SET recovery_min_apply_delay = 0");
         standby.sql("SELECT pg_reload_conf()");
-        TestServer.awaitTrue("the diagnosis", () -> detector.examine(source).gone() != null);
-        assertThat(detector.examine(source).gone())
+        TestServer.awaitTrue("the diagnosis", () -> detector.examine(source).removedSegment() != null);
+        assertThat(detector.examine(source).removedSegment())
                 .isEqualTo(primary.sql("SELECT pg_walfile_name('" + end + "')"));
     }
 }

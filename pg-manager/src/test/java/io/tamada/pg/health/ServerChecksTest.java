@@ -16,7 +16,7 @@ import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
 import io.tamada.pg.os.Background;
 import io.tamada.pg.os.OsProcess;
-import io.tamada.pg.server.Changes;
+import io.tamada.pg.server.ChangeNotifier;
 import io.tamada.pg.sql.Sql;
 import io.tamada.testkit.Certificates;
 import io.tamada.testkit.internal.ManualTime;
@@ -82,7 +82,7 @@ class ServerChecksTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aSlotWhosePluginIsNotAllowedIsReported() {
+    void a_slot_whose_plugin_is_not_allowed_is_reported() {
         Map<String, Object> settings = new HashMap<>(UnpackedServer.settings("18"));
         settings.put("parameters", parameters(Map.of("wal_level", "logical")));
         TestServer server = server("one", settings);
@@ -101,7 +101,7 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void theTrustRulesOfInitdbAreReportedUnlessTheUserHasNamedThem() throws IOException {
+    void the_trust_rules_of_initdb_are_reported_unless_the_user_has_named_them() throws IOException {
         TestServer server = server("one");
         server.section.remove("pg_hba");
         server.bootstrapSection.put("initdb", List.of("auth=trust"));
@@ -118,14 +118,14 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void whatIsWrittenButNotInEffectIsReportedWhileItLasts() throws IOException {
+    void a_setting_that_is_not_in_effect_is_reported_while_that_lasts() throws IOException {
         notInEffect(Map.of());
     }
 
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"10", "18", "19"})
-    void theSameOnOtherVersions(String major) throws IOException {
+    void a_setting_that_is_not_in_effect_is_reported_on_other_versions(String major) throws IOException {
         notInEffect(UnpackedServer.settings(major));
     }
 
@@ -172,7 +172,7 @@ class ServerChecksTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aStandbyThatFindsNoFreeWalSenderIsReportedOnThePrimary() throws Exception {
+    void a_standby_that_finds_no_free_wal_sender_is_reported_on_the_primary() throws Exception {
         TestServer server =
                 server("one", Map.of("parameters", parameters(Map.of("max_wal_senders", 3))));
         server.bootstrap();
@@ -198,7 +198,7 @@ class ServerChecksTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void theOldestVersionIsReadBackToo() {
+    void the_checks_also_work_on_the_oldest_version() {
         TestServer server = server("one", UnpackedServer.settings("9.6"));
         server.bootstrap();
         server.sql("ALTER SYSTEM SET wal_keep_segments = 77");
@@ -222,7 +222,7 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void aSubscriptionThatDoesNotWaitForTheStandbysIsReportedWithItsRemedy() {
+    void a_subscription_that_does_not_wait_for_the_standbys_is_reported_with_its_remedy() {
         TestServer server = server("one");
         TestServer standby = server("two");
         server.bootstrap(standby);
@@ -257,7 +257,7 @@ class ServerChecksTest extends ServerFixture {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"9.6", "18"})
-    void whatHoldsWalOrCommitsIsReported(String major) throws Exception {
+    void retained_wal_and_blocked_commits_are_reported(String major) throws Exception {
         TestServer server = server("one", UnpackedServer.settings(major));
         server.section.put("parameters", parameters(Map.of("archive_mode", "on", "fsync", false)));
         server.restartAgent();
@@ -296,7 +296,7 @@ class ServerChecksTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aCertificateIsReportedUntilItsSuccessorIsServed() throws Exception {
+    void a_certificate_is_reported_until_its_successor_is_served() throws Exception {
         Certificates authority =
                 Certificates.authority(Files.createDirectory(folder.resolve("tls")));
         Path pem = Files.copy(authority.signExpired("old").both(), folder.resolve("server.pem"));
@@ -332,7 +332,7 @@ class ServerChecksTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void anExpiredCaForClientsIsReported() throws Exception {
+    void an_expired_ca_for_clients_is_reported() throws Exception {
         Certificates authority =
                 Certificates.authority(Files.createDirectory(folder.resolve("tls")));
         Path pem = authority.sign("server", "127.0.0.1").both();
@@ -359,7 +359,7 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void theAgentRepeatsItsRefusedPasswordOnlyAfterTheRoleHasChanged() throws Exception {
+    void the_agent_repeats_its_refused_password_only_after_the_role_has_changed() throws Exception {
         TestServer server = server("one");
         server.bootstrap();
         ServerParts instance = server.site();
@@ -372,7 +372,7 @@ class ServerChecksTest extends ServerFixture {
                         instance.postmaster,
                         instance.logins,
                         instance.sql,
-                        new Changes());
+                        new ChangeNotifier());
         OsProcess process = Objects.requireNonNull(instance.postmaster.find()).process();
         BooleanSupplier isRefused =
                 () -> {
@@ -394,7 +394,7 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void aRestartIsPendingAfterAlterSystemAndAReload() {
+    void a_restart_is_pending_after_alter_system_and_a_reload() {
         TestServer server = server("one");
         server.bootstrap();
 
@@ -413,7 +413,7 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void aPrimaryPublishesItsLastArchivedSegment() {
+    void a_primary_publishes_its_last_archived_segment() {
         TestServer server =
                 server(
                         "one",
@@ -454,7 +454,7 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void aNewPrimaryKnowsAtOnceWhetherCommitsAreSynchronous() {
+    void a_new_primary_knows_at_once_whether_commits_are_synchronous() {
         TestServer server = server("one");
         server.bootstrap();
         var _ = server.primary();
@@ -463,7 +463,7 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void aCheckThatCannotRunIsNotTakenForAGoodResult() {
+    void a_check_that_cannot_run_is_not_taken_for_a_good_result() {
         TestServer server = server("one");
         server.bootstrap();
         server.sql("ALTER FUNCTION pg_size_bytes RENAME TO hidden");
@@ -476,7 +476,7 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void aReloadBringsTheNextLoginForward() throws IOException {
+    void a_reload_triggers_an_early_connection_check() throws IOException {
         TestServer server = server("one");
         server.bootstrap();
         server.manager.close();
@@ -500,14 +500,14 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void aPrimaryThatRefusesWritesIsReported() {
+    void a_primary_that_refuses_writes_is_reported() {
         refusesWrites(Map.of());
     }
 
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"9.6", "19"})
-    void aPrimaryOfAnotherVersionThatRefusesWritesIsReported(String major) {
+    void a_primary_of_another_version_that_refuses_writes_is_reported(String major) {
         refusesWrites(UnpackedServer.settings(major));
     }
 
@@ -545,7 +545,7 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void aPrimaryThatIsConfiguredToBeReadOnlyRaisesNoAlarm() {
+    void a_primary_that_is_configured_to_be_read_only_raises_no_alarm() {
         TestServer server =
                 server(
                         "one",
@@ -562,14 +562,14 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void aLocaleThatTheHostLacksIsReported() throws SQLException {
+    void a_locale_that_the_host_lacks_is_reported() throws SQLException {
         lacksLocale(Map.of());
     }
 
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"9.6", "13", "19"})
-    void aLocaleThatTheHostLacksIsReportedOnOtherVersions(String major) throws SQLException {
+    void a_locale_that_the_host_lacks_is_reported_on_other_versions(String major) throws SQLException {
         lacksLocale(UnpackedServer.settings(major));
     }
 
@@ -605,7 +605,7 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void eachDatabaseGetsOneLoginAfterAStartOrAReload() throws Exception {
+    void each_database_gets_one_login_after_a_start_or_a_reload() throws Exception {
         TestServer server = server("one");
         server.bootstrap();
         ServerParts instance = server.site();
@@ -648,7 +648,7 @@ class ServerChecksTest extends ServerFixture {
     }
 
     @Test
-    void anotherCollationVersionIsReportedUntilItIsRefreshed() throws SQLException {
+    void another_collation_version_is_reported_until_it_is_refreshed() throws SQLException {
         TestServer server = server("one");
         server.bootstrap();
         assumeTrue(

@@ -53,7 +53,7 @@ class StorageProbeTest {
     }
 
     @Test
-    void aDiskThatIsWellIsNoNewsAndNothingIsLeftOnIt() throws Exception {
+    void a_healthy_disk_has_no_fault_and_the_probe_leaves_no_file() throws Exception {
         DataDirectory data = dataIn(folder);
         AtomicInteger news = new AtomicInteger();
         try (StorageProbe probe = probe(data, news::incrementAndGet)) {
@@ -75,7 +75,7 @@ class StorageProbeTest {
 
     /// The same JVM can't mount anything; one of its own in a name space can.
     @Test
-    void aFullDiskAndAReadOnlyOneAreToldAndForgottenWhenTheyAreWellAgain() throws Exception {
+    void a_full_or_read_only_disk_is_reported_until_it_recovers() throws Exception {
         CommandRunner runner = new CommandRunner();
         String[] space = {"unshare", "--user", "--map-root-user", "--mount"};
         Assumptions.assumeTrue(

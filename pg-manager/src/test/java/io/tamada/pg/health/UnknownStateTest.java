@@ -13,7 +13,7 @@ import io.tamada.pg.ServerFixture;
 import io.tamada.pg.TestServer;
 import io.tamada.pg.UnpackedServer;
 import io.tamada.pg.guard.Leases;
-import io.tamada.pg.health.FailedConnection.Ending;
+import io.tamada.pg.health.FailedConnection.ConnectError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ class UnknownStateTest extends ServerFixture {
     }
 
     @Test
-    void aControlFileThatTakesLongerThanAProbeIsReadByALaterOne() throws IOException {
+    void a_control_file_that_takes_longer_than_a_probe_is_read_by_a_later_one() throws IOException {
         Path go = folder.resolve("go");
         Path runs = folder.resolve("runs");
         TestServer one =
@@ -59,7 +59,7 @@ class UnknownStateTest extends ServerFixture {
     }
 
     @Test
-    void onlyTheBytesOfAControlFileProveDamage() throws IOException {
+    void only_the_bytes_of_a_control_file_prove_damage() throws IOException {
         TestServer one = stoppedWith("exit 1");
         assertThat(one.look().control()).isNull();
         assertThat(one.manager.facts().hostFault()).isNotNull();
@@ -75,7 +75,7 @@ class UnknownStateTest extends ServerFixture {
 
     /// Another version's `pg_controldata` prints wrong values, and succeeds.
     @Test
-    void aControlFileIsReadAgainOnceTheProgramsAreCorrected() {
+    void a_control_file_is_read_again_once_the_programs_are_corrected() {
         TestServer one = server("one");
         one.bootstrap();
         one.succeed(FAST);
@@ -95,7 +95,7 @@ class UnknownStateTest extends ServerFixture {
 
     /// A directory that takes no new file stands for the full disk.
     @Test
-    void aFormerPrimaryFollowsAlthoughItsPasswordFileCannotBeReplaced() throws IOException {
+    void a_former_primary_follows_although_its_password_file_cannot_be_replaced() throws IOException {
         Path full = Files.createDirectory(folder.resolve("full"));
         TestServer one = server("one", Map.of("pgpass", full.resolve("pgpass").toString()));
         TestServer two = server("two");
@@ -111,14 +111,14 @@ class UnknownStateTest extends ServerFixture {
     }
 
     @Test
-    void aLoginThatTimesOutIsNotARefusal() {
-        var authenticating = new FailedConnection.Since(true, false, false, true);
+    void a_login_that_times_out_is_not_a_refusal() {
+        var authenticating = new FailedConnection.SincePreviousAttempt(true, false, false, true);
 
-        assertThat(new FailedConnection(Ending.UNANSWERED, false, authenticating).cause(false))
+        assertThat(new FailedConnection(ConnectError.UNANSWERED, false, authenticating).cause(false))
                 .isEqualTo(Cause.MONITORING_FAILS);
-        assertThat(new FailedConnection(Ending.of("57014"), false, authenticating).cause(false))
+        assertThat(new FailedConnection(ConnectError.of("57014"), false, authenticating).cause(false))
                 .isEqualTo(Cause.MONITORING_FAILS);
-        assertThat(new FailedConnection(Ending.of("28P01"), false, authenticating).cause(false))
+        assertThat(new FailedConnection(ConnectError.of("28P01"), false, authenticating).cause(false))
                 .isEqualTo(Cause.LOGIN_REFUSED);
     }
 }

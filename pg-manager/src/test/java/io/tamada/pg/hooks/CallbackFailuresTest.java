@@ -78,7 +78,7 @@ class CallbackFailuresTest {
     }
 
     @Test
-    void aNonzeroExitCodeIsAnAlarmUntilTheNextRoleIsAnnounced() {
+    void a_nonzero_exit_code_is_an_alarm_until_the_next_role_is_announced() {
         failRoleChange();
         assertThat(callbacks.problems(settings()).getFirst().text())
                 .endsWith("again with: tamadactl reload CLUSTER one")
@@ -91,13 +91,13 @@ class CallbackFailuresTest {
     }
 
     @Test
-    void theAlarmDoesNotQuoteACommandThatCannotBeStarted() {
+    void the_alarm_does_not_quote_a_command_that_cannot_be_started() {
         call("on_start", MemberRole.PRIMARY, "PASSWORD=secret /bin/true");
         awaitAlarms("postgresql.callbacks.on_start could not be started");
     }
 
     @Test
-    void aReloadOrRestartCallbackMakesUpOnlyForItself() {
+    void a_reload_or_restart_callback_clears_only_its_own_failure() {
         failRoleChange();
         for (String event : List.of("on_reload", "on_restart")) {
             call(event, MemberRole.PRIMARY, FAILS);
@@ -109,14 +109,14 @@ class CallbackFailuresTest {
     }
 
     @Test
-    void aCallbackThatTheNextOneKillsHasNotFailed() {
+    void a_callback_that_the_next_one_kills_has_not_failed() {
         call("on_start", MemberRole.PRIMARY, HANGS);
         call("on_restart", MemberRole.PRIMARY, FAILS);
         awaitAlarms("postgresql.callbacks.on_restart exited with code 3");
     }
 
     @Test
-    void aTimeoutOutlastsTheKillAndAHungCallbackCanBeRepeated() {
+    void a_timeout_outlasts_the_kill_and_a_hung_callback_can_be_repeated() {
         timeout = 1;
         call("on_start", MemberRole.PRIMARY, HANGS);
         awaitAlarms("postgresql.callbacks.on_start is still running after 1 seconds");
@@ -131,7 +131,7 @@ class CallbackFailuresTest {
     }
 
     @Test
-    void aFailedCallbackIsRepeatedWithItsPresentCommand() {
+    void a_failed_callback_is_repeated_with_its_present_command() {
         failRoleChange();
         callbacks.call(settings(), Event.ON_STOP, MemberRole.PRIMARY);
         callbacks.call(settings(), Event.ON_START, MemberRole.PRIMARY);
@@ -144,7 +144,7 @@ class CallbackFailuresTest {
     }
 
     @Test
-    void aCallbackIsNotRepeatedWithARoleThatTheServerHasLost() {
+    void a_callback_is_not_repeated_with_a_role_that_the_server_has_lost() {
         call("on_start", MemberRole.PRIMARY, FAILS);
         awaitAlarms("postgresql.callbacks.on_start exited with code 3");
         callbacks.call(settings(), Event.ON_ROLE_CHANGE, MemberRole.REPLICA);
@@ -158,7 +158,7 @@ class CallbackFailuresTest {
     }
 
     @Test
-    void aRepetitionDoesNotKillANewerCallback() throws Exception {
+    void a_repetition_does_not_kill_a_newer_callback() throws Exception {
         failRoleChange();
         Path go = folder.resolve("go");
         String waits = "until [ -e %s ]; do sleep 0.05; done; exit 4".formatted(go);
@@ -171,7 +171,7 @@ class CallbackFailuresTest {
     }
 
     @Test
-    void aRoleThatBarmansCallbackSkipsIsNoFailure() throws Exception {
+    void a_role_that_barmans_callback_skips_is_no_failure() throws Exception {
         failRoleChange();
         Path barman =
                 Files.move(

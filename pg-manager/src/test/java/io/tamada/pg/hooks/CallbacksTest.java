@@ -75,7 +75,7 @@ class CallbacksTest {
     }
 
     @Test
-    void theNewestEventEndsTheCommandOfTheOneBeforeAndAReloadDisturbsNobody() throws IOException {
+    void a_new_event_kills_the_running_callback_but_a_reload_does_not() throws IOException {
         callbacks.call(settings, Event.ON_START, MemberRole.REPLICA);
         callbacks.call(settings, Event.ON_RELOAD, MemberRole.REPLICA);
         TestServer.awaitTrue("both to begin", () -> lines().size() == 2);
@@ -96,7 +96,7 @@ class CallbacksTest {
 
     /// The agent may end right after it.
     @Test
-    void aCommandHasBegunWhenItIsCalled() {
+    void a_callback_is_started_before_the_call_returns() {
         callbacks.call(settings, Event.ON_START, MemberRole.REPLICA);
         List<ProcessHandle> begun =
                 ProcessHandle.current()

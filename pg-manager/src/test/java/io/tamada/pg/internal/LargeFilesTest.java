@@ -38,7 +38,7 @@ class LargeFilesTest {
     }
 
     @Test
-    void aHugeFileIsTreatedLikeADamagedOne() throws IOException {
+    void a_huge_file_is_treated_like_a_damaged_one() throws IOException {
         DataDirectory data = new DataDirectory(folder);
         huge(SideFile.START_RECORD.of(folder));
         huge(SideFile.ORIGIN.of(folder));
@@ -55,7 +55,7 @@ class LargeFilesTest {
     }
 
     @Test
-    void accessRulesPastTheLimitReachAClone() throws IOException {
+    void an_oversized_hba_file_is_copied_to_a_clone() throws IOException {
         Path data = Files.createDirectory(folder.resolve("data"));
         Path etc = Files.createDirectory(folder.resolve("etc"));
         ConfigDocument section =

@@ -78,7 +78,7 @@ class ClientCertificateTest extends ServerFixture {
     }
 
     @Test
-    void everyPemFormLogsInAndAWrongFileIsNamed() throws Exception {
+    void every_pem_form_logs_in_and_a_wrong_file_is_named() throws Exception {
         Certificates authority = start();
         Path ca = authority.ca();
         Certificates.Signed rsa = authority.signRsa("rsa", "127.0.0.1");
@@ -125,7 +125,7 @@ class ClientCertificateTest extends ServerFixture {
     }
 
     @Test
-    void aRevokedServerOrCaIsRefusedWithEveryFormOfKey() throws Exception {
+    void a_revoked_server_or_ca_is_refused_with_every_form_of_key() throws Exception {
         Certificates authority = start();
         Path pem = authority.signRsa("rsa", "127.0.0.1").key();
         openssl(
@@ -170,7 +170,7 @@ class ClientCertificateTest extends ServerFixture {
 
     /// The server hangs up while the client still writes, so the error depends on timing.
     @Test
-    void anExpiredCertificateIsNeverTakenForAHungServer() throws Exception {
+    void an_expired_certificate_is_never_taken_for_a_hung_server() throws Exception {
         Certificates authority = start();
         Path key = authority.signExpired("ec").key();
 

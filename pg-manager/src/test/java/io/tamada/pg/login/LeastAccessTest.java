@@ -32,7 +32,7 @@ class LeastAccessTest extends ServerFixture {
                     List.of("local all all md5", "host replication all 127.0.0.1/32 md5"));
 
     @Test
-    void timelinesAreComparedOverTheReplicationConnection() throws InterruptedException {
+    void timelines_are_compared_over_the_replication_connection() throws InterruptedException {
         TestServer one = server("one", SOCKET_ONLY);
         TestServer two = server("two", SOCKET_ONLY);
         one.bootstrap();
@@ -58,7 +58,7 @@ class LeastAccessTest extends ServerFixture {
     }
 
     @Test
-    void aRestoredClusterGetsTheConfiguredPasswordsAndKeepsNoTrustLine() {
+    void a_restored_cluster_gets_the_configured_passwords_and_keeps_no_trust_line() {
         TestServer old =
                 server(
                         "old",
@@ -96,7 +96,7 @@ class LeastAccessTest extends ServerFixture {
     }
 
     @Test
-    void recoverySettingsFromBothSourcesAreMergedKeyByKey() {
+    void recovery_settings_from_both_sources_are_merged_key_by_key() {
         TestServer one =
                 server(
                         "one",

@@ -54,7 +54,7 @@ class PasswordFileTest extends ServerFixture {
     }
 
     @Test
-    void theStandbysOfTwoClustersBothReconnect() {
+    void the_standbys_of_two_clusters_both_reconnect() {
         TestServer one = server("one");
         TestServer other = server("other");
         one.bootstrap(byDefault(server("two")));
@@ -65,7 +65,7 @@ class PasswordFileTest extends ServerFixture {
     }
 
     @Test
-    void theCommonFileFollowsTheUpstreamUntilAnotherClusterWritesIt() throws IOException {
+    void the_shared_password_file_is_updated_until_another_cluster_writes_it() throws IOException {
         TestServer one = server("one");
         TestServer two = byDefault(server("two"));
         TestServer relay = server("relay");
@@ -84,7 +84,7 @@ class PasswordFileTest extends ServerFixture {
     }
 
     @Test
-    void aReadOnlyHomeNeedsOnlyAWritableCommonFile() throws IOException {
+    void a_read_only_home_needs_only_a_writable_common_file() throws IOException {
         Path readOnly = Files.createDirectory(folder.resolve("home"));
         Files.createFile(
                 readOnly.resolve("pgpass"),
@@ -105,7 +105,7 @@ class PasswordFileTest extends ServerFixture {
     @ParameterizedTest
     @ValueSource(strings = {"12", "18"})
     @Tag("full")
-    void aStandbyThatRunsWithTheCommonFileIsTakenOverWithoutARestart(String major) {
+    void a_standby_that_runs_with_the_common_file_is_taken_over_without_a_restart(String major) {
         TestServer one = server("one", UnpackedServer.settings(major));
         TestServer two = server("two", UnpackedServer.settings(major));
         two.section.put("pgpass", common.toString());

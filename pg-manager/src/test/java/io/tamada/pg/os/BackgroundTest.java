@@ -37,7 +37,7 @@ class BackgroundTest {
     }
 
     @Test
-    void workThatGetsNoThreadIsKeptAndFailsNoCycle() throws InterruptedException {
+    void work_that_gets_no_thread_is_kept_and_fails_no_cycle() throws InterruptedException {
         Queue<Thread> spare = new ArrayDeque<>();
         spare.add(
                 new Thread() {
@@ -57,7 +57,7 @@ class BackgroundTest {
     }
 
     @Test
-    void closingEndsThePauseBetweenTwoRuns() throws InterruptedException {
+    void closing_ends_the_pause_between_two_runs() throws InterruptedException {
         CountDownLatch ran = new CountDownLatch(1);
         job.repeat(() -> {
             ran.countDown();
@@ -69,7 +69,7 @@ class BackgroundTest {
     }
 
     @Test
-    void aJobThatHangsDelaysNeitherItsCallerNorAnotherJob() throws InterruptedException {
+    void a_job_that_hangs_delays_neither_its_caller_nor_another_job() throws InterruptedException {
         CountDownLatch mayEnd = new CountDownLatch(1);
         Job hanging = background.job(JobKind.FILE_MAINTENANCE);
         hanging.request(mayEnd::await);
@@ -82,7 +82,7 @@ class BackgroundTest {
     }
 
     @Test
-    void workRunsOnlyWhenItIsDue() throws InterruptedException {
+    void work_runs_only_when_it_is_due() throws InterruptedException {
         poll(Duration.ofSeconds(30), false);
         poll(Duration.ofSeconds(30), false);
         assertThat(runs).hasValue(1);
@@ -93,7 +93,7 @@ class BackgroundTest {
     }
 
     @Test
-    void aCheckThatKeepsFailingBacksOffAndRaisesAnAlarmUntilItSucceeds()
+    void a_check_that_keeps_failing_backs_off_and_raises_an_alarm_until_it_succeeds()
             throws InterruptedException {
         for (int second = 0; second < 6; second++) {
             poll(Duration.ZERO, true);
@@ -113,7 +113,7 @@ class BackgroundTest {
     }
 
     @Test
-    void aLoopSurvivesAnUncheckedException() throws InterruptedException {
+    void a_loop_survives_an_unchecked_exception() throws InterruptedException {
         job.repeat(() -> {
             if (runs.incrementAndGet() == 1) {
                 throw new IllegalStateException("a defect");
@@ -125,7 +125,7 @@ class BackgroundTest {
     }
 
     @Test
-    void onlyTheNewestRequestFollowsTheRunInProgress() throws InterruptedException {
+    void only_the_newest_request_follows_the_run_in_progress() throws InterruptedException {
         List<String> done = new CopyOnWriteArrayList<>();
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch mayEnd = new CountDownLatch(1);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class CommandOutputTest {
     @Test
-    void theErrorAfterALongOutputIsKept() throws InterruptedException {
+    void the_error_after_a_long_output_is_kept() throws InterruptedException {
         CommandResult result =
                 new CommandRunner()
                         .run(

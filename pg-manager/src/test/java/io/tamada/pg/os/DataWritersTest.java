@@ -47,7 +47,7 @@ class DataWritersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"(%s)", "(env -i %s)", "(setsid %s)", "setsid env -i %s true"})
-    void theNextAgentFindsAndKillsEveryDescendant(String form) throws Exception {
+    void the_next_agent_finds_and_kills_every_descendant(String form) throws Exception {
         Thread first =
                 Thread.startVirtualThread(
                         new FutureTask<>(() ->
@@ -67,13 +67,13 @@ class DataWritersTest {
     }
 
     @Test
-    void aProgramThatFailsLeavesNothingRunning() throws Exception {
+    void a_program_that_fails_leaves_nothing_running() throws Exception {
         assertThat(agent().run(script(WORKER + STARTED + "exit 3")).exitCode()).isEqualTo(3);
         assertThat(OsProcess.of(worker())).isNull();
     }
 
     @Test
-    void theHelperOfAProgramThatSucceededGoesOnAndMayPrint() throws Exception {
+    void the_helper_of_a_program_that_succeeded_goes_on_and_may_print() throws Exception {
         String helper = "(until [ -e go ]; do sleep 0.01; done; seq 100000 && touch printed) & ";
         assertThat(agent().run(script(helper).ofUser("method")).succeeded()).isTrue();
         assertThat(agent().alive()).isEmpty();
@@ -83,7 +83,7 @@ class DataWritersTest {
     }
 
     @Test
-    void whatAUsersCommandPrintsIsLoggedWithinABound() throws Exception {
+    void what_a_users_command_prints_is_logged_within_a_bound() throws Exception {
         List<Object> lines = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger(ScriptLog.class.getName());
         log.setFilter(line ->
@@ -98,7 +98,7 @@ class DataWritersTest {
     }
 
     @Test
-    void theDaemonOfAProgramThatSucceededIsLeftAlone() throws Exception {
+    void the_daemon_of_a_program_that_succeeded_is_left_alone() throws Exception {
         assertThat(agent().run(script("setsid " + WORKER + STARTED)).succeeded()).isTrue();
         assertThat(agent().kill()).isTrue();
         assertThat(OsProcess.of(worker())).isNotNull();

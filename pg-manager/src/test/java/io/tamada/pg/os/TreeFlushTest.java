@@ -20,14 +20,14 @@ class TreeFlushTest {
     /// The files of `/proc` support no flush, which only directories may lack.
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aFileThatCannotBeFlushedFailsTheWhole() {
+    void a_file_that_cannot_be_flushed_fails_the_whole_flush() {
         assertThatThrownBy(() -> TreeFlush.flush(List.of(folder, Path.of("/proc/self/fdinfo"))))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("Invalid argument");
     }
 
     @Test
-    void everyFileOfAClusterIsFlushedBehindAnyLink() throws Exception {
+    void every_file_of_a_cluster_is_flushed_behind_any_link() throws Exception {
         Path real = Files.createDirectories(folder.resolve("volume/data"));
         Path wal = Files.createDirectory(folder.resolve("volume/wal"));
         Files.createSymbolicLink(real.resolve("pg_wal"), Path.of("../wal"));
@@ -44,7 +44,7 @@ class TreeFlushTest {
     }
 
     @Test
-    void aCancelledFlushDoesNotCountAsDone() throws IOException {
+    void a_cancelled_flush_does_not_count_as_done() throws IOException {
         Files.createFile(folder.resolve("file"));
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> TreeFlush.flush(List.of(folder)))

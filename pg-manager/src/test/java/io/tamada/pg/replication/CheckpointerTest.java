@@ -55,7 +55,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void namesOfStandbysCountOnlyWhenCommitsWaitForThem() throws Exception {
+    void synchronous_standbys_are_reported_only_when_commits_wait_for_them() throws Exception {
         promoteDuringACheckpoint();
         two.configure(Map.of("synchronous_mode", true));
 
@@ -64,7 +64,7 @@ class CheckpointerTest {
 
     /// Whatever else rewrites the configuration may bring them along before the order does.
     @Test
-    void alsoWhenTheServerHadThemBeforeTheOrder() throws Exception {
+    void standby_names_set_before_the_order_take_effect_only_after_the_checkpoint() throws Exception {
         promoteDuringACheckpoint();
         two.sql("ALTER SYSTEM SET synchronous_standby_names = 'one'");
         two.sql("SELECT pg_reload_conf()");

@@ -23,7 +23,7 @@ class CommitReleaseTest {
                     true      | false | false                 | true         | 8      | CANCEL_WAITS
                     true      | false | false                 | false        | 0      | CANCEL_WAITS
                     """)
-    void releasesOnlyWhatTheNamesNoLongerHoldBack(
+    void only_commits_that_no_longer_need_to_wait_are_released(
             boolean primary,
             boolean named,
             boolean read,

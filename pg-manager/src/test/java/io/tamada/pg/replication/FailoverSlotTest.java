@@ -106,7 +106,7 @@ class FailoverSlotTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"17", "19"})
-    void itsConsumerWaitsForAQuorumButNotForALostStandby(String version) {
+    void its_consumer_waits_for_a_quorum_but_not_for_a_lost_standby(String version) {
         TestServer one = member("one", version, false);
         TestServer two = member("two", version, false);
         TestServer three = member("three", version, false);
@@ -140,7 +140,7 @@ class FailoverSlotTest extends ServerFixture {
     }
 
     @Test
-    void inStrictModeOnlyThePrimaryWaitsForASlotThatDoesNotExist() {
+    void in_strict_mode_only_the_primary_waits_for_a_slot_that_does_not_exist() {
         TestServer one = member("one", "17", false);
         TestServer two = member("two", "17", false);
         one.bootstrap(two);
@@ -158,7 +158,7 @@ class FailoverSlotTest extends ServerFixture {
     }
 
     @Test
-    void theMinorReleaseOfTheRunningServerDecidesWhetherConsumersWait() {
+    void the_minor_release_of_the_running_server_decides_whether_consumers_wait() {
         Object programs = Objects.requireNonNull(UnpackedServer.settings("17").get("bin_dir"));
         String postgres =
                 Scripts.write(
@@ -183,7 +183,7 @@ class FailoverSlotTest extends ServerFixture {
     }
 
     @Test
-    void aCopyIsUnverifiedAgainWhenItsFeedbackLapses() {
+    void a_copy_is_unverified_again_when_its_feedback_lapses() {
         TestServer one = member("one", "17", false);
         TestServer two = member("two", "17", false);
         one.bootstrap(two);
@@ -209,7 +209,7 @@ class FailoverSlotTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"17", "19"})
-    void theAgentsCarryItIfPostgresDoesNot(String version) {
+    void the_agents_copy_the_slot_if_postgres_does_not_synchronize_it(String version) {
         TestServer one = member("one", version, false);
         TestServer two = member("two", version, false);
         one.bootstrap(two);
@@ -226,7 +226,7 @@ class FailoverSlotTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"17", "19"})
-    void aSlotThatPostgresHadSynchronizedCanBeCarriedOn(String version) {
+    void the_agents_can_take_over_a_slot_that_postgres_had_synchronized(String version) {
         TestServer one = member("one", version, false);
         TestServer two = member("two", version, true);
         one.bootstrap(two);
@@ -248,7 +248,7 @@ class FailoverSlotTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"17", "19"})
-    void aSlotThatPostgresFailsToSynchronizeIsReportedAndItsOnlyCopyIsKept(String version)
+    void a_slot_that_postgres_fails_to_synchronize_is_reported_and_its_only_copy_is_kept(String version)
             throws InterruptedException {
         TestServer one = member("one", version, true);
         TestServer two = member("two", version, true);
@@ -270,7 +270,7 @@ class FailoverSlotTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"17", "19"})
-    void aCopyWithAnotherTwoPhaseThanTheLeadersSlotIsDroppedExceptInAPause(String version) {
+    void a_copy_with_another_two_phase_than_the_leaders_slot_is_dropped_except_in_a_pause(String version) {
         TestServer one = member("one", version, false);
         TestServer two = member("two", version, false);
         one.bootstrap(two);

@@ -77,7 +77,7 @@ class FormerPublisherTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"17", "19"})
-    void itRefusesThemThroughRestartsUntilItIsPromoted(String version) {
+    void consumers_are_refused_across_restarts_until_the_server_is_promoted(String version) {
         TestServer one = publisher(version, Map.of());
         demote(one);
         assertThat(read(one)).isEqualTo(REFUSED);
@@ -104,7 +104,7 @@ class FormerPublisherTest extends ServerFixture {
     }
 
     @Test
-    void itServesThemWhenItHasFollowedTheLeader() {
+    void consumers_are_served_once_the_server_has_followed_the_leader() {
         TestServer one = publisher("18", Map.of());
         TestServer two = member("two", "18", Map.of());
         two.cloneAndStart(one);
@@ -121,7 +121,7 @@ class FormerPublisherTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anUpstreamThatIsSetByHandEndsTheRefusalOnlyIfItHasAllCommits(boolean hasAll) {
+    void an_upstream_that_is_set_by_hand_ends_the_refusal_only_if_it_has_all_commits(boolean hasAll) {
         TestServer one = publisher("18", Map.of());
         one.sql("CREATE ROLE manual REPLICATION LOGIN PASSWORD 'secret'");
         TestServer two = member("two", "18", Map.of());
@@ -148,7 +148,7 @@ class FormerPublisherTest extends ServerFixture {
     }
 
     @Test
-    void aPromotionByHandEndsTheRefusal() throws Exception {
+    void a_promotion_by_hand_ends_the_refusal() throws Exception {
         Map<String, ?> separate =
                 Map.of("config_dir", Files.createDirectory(folder.resolve("etc")).toString());
         TestServer one = publisher("18", separate);
@@ -167,7 +167,7 @@ class FormerPublisherTest extends ServerFixture {
     }
 
     @Test
-    void consumersThatWaitForNobodyAreServed() {
+    void consumers_that_wait_for_nobody_are_served() {
         TestServer one = publisher("18", Map.of());
         one.configure(Map.of("slots", SLOTS));
         demote(one);
@@ -183,7 +183,7 @@ class FormerPublisherTest extends ServerFixture {
     }
 
     @Test
-    void theParameterIsNotWrittenForBinariesThatLackIt() {
+    void the_parameter_is_not_written_for_binaries_that_lack_it() {
         Object programs = UnpackedServer.settings("18").get("bin_dir");
         String postgres =
                 Scripts.write(
@@ -203,7 +203,7 @@ class FormerPublisherTest extends ServerFixture {
     }
 
     @Test
-    void aSlotCannotBeCreatedWithAPluginThatIsNotListed() {
+    void a_slot_cannot_be_created_with_a_plugin_that_is_not_listed() {
         TestServer one = publisher("18", Map.of());
         var other = new SlotDefinition.Logical("postgres", "pgoutput", null);
         Map<String, SlotPlan.Wanted> wanted =
@@ -219,7 +219,7 @@ class FormerPublisherTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"SYSTEM", "ROLE repl"})
-    void theSlotIsReportedIfASettingWouldOverrideTheRefusal(String level) {
+    void the_slot_is_reported_if_a_setting_would_override_the_refusal(String level) {
         TestServer one = publisher("18", Map.of());
         member("two", "18", Map.of()).cloneAndStart(one);
         one.apply(new PostgresOrder.SetSynchronousStandbys("two"));

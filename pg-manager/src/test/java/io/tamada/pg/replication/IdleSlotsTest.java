@@ -39,7 +39,7 @@ class IdleSlotsTest extends ServerFixture {
     }
 
     @Test
-    void aSlotWithoutAConsumerIsNamedIfItIsUnknownOrFillsTheDisk() {
+    void a_slot_without_a_consumer_is_reported_if_it_is_unknown_or_fills_the_disk() {
         TestServer server = server("one");
         server.bootstrap();
         server.sql(
@@ -60,7 +60,7 @@ class IdleSlotsTest extends ServerFixture {
     }
 
     @Test
-    void theSlotOfATableCopyIsNamedOnceItsSubscriberHasGone() throws SQLException {
+    void the_slot_of_a_table_copy_is_reported_once_its_subscriber_has_gone() throws SQLException {
         String slot = "pg_16400_sync_16390_7301234567890123456";
         TestServer server = server("one");
         server.bootstrap();

@@ -68,7 +68,7 @@ class LogicalSlotCopyTest extends ServerFixture {
     }
 
     @Test
-    void itIsCopiedWithTheWalItNeedsAndYieldsEveryChangeAfterAPromotion() {
+    void it_is_copied_with_the_wal_it_needs_and_yields_every_change_after_a_promotion() {
         copy();
         standby.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
 
@@ -79,7 +79,7 @@ class LogicalSlotCopyTest extends ServerFixture {
     }
 
     @Test
-    void aSlotThatDiffersFromItsDefinitionIsNotCopied() {
+    void a_slot_that_differs_from_its_definition_is_not_copied() {
         standby.configure(
                 Map.of(
                         "slots",
@@ -101,7 +101,7 @@ class LogicalSlotCopyTest extends ServerFixture {
 
     /// PostgreSQL does not start with a slot's directory that lacks its state file.
     @Test
-    void aSecondCopyReplacesTheFirstInOneStepAndIsInTheJournal() throws IOException {
+    void a_second_copy_replaces_the_first_in_one_step_and_is_in_the_journal() throws IOException {
         List<ServerAction> journal = new CopyOnWriteArrayList<>();
         var _ = standby.manager.onAction(journal::add);
         copy();
@@ -119,7 +119,7 @@ class LogicalSlotCopyTest extends ServerFixture {
     }
 
     @Test
-    void thePrimaryNeverReplacesASlotThatHadAPosition() {
+    void the_primary_never_replaces_a_slot_that_had_a_position() {
         Assumptions.assumeTrue(
                 leader.primary().server().version() >= 130_000, "older servers invalidate no slot");
         leader.sql("ALTER SYSTEM SET max_slot_wal_keep_size = '16MB'");
@@ -151,7 +151,7 @@ class LogicalSlotCopyTest extends ServerFixture {
     }
 
     @Test
-    void aCopyWhoseWalIsGoneMakesRoomForAnother() throws IOException {
+    void a_copy_whose_wal_is_gone_makes_room_for_another() throws IOException {
         leader.sql("SELECT pg_drop_replication_slot('events')");
         leader.sql(CREATE);
         copy();
@@ -180,7 +180,7 @@ class LogicalSlotCopyTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aSlowStepFailsNeitherItsOwnCopyNorTheNext() throws Exception {
+    void a_slow_step_fails_neither_its_own_copy_nor_the_next() throws Exception {
         leader.sql("SELECT pg_drop_replication_slot('events')");
         leader.sql("CREATE DATABASE shop");
         Set<String> names = Set.of("first", "second");
@@ -222,7 +222,7 @@ class LogicalSlotCopyTest extends ServerFixture {
     }
 
     @Test
-    void allCopiesAdvanceEvenIfTheDeadlineHasPassed() throws InterruptedException {
+    void all_copies_advance_even_if_the_deadline_has_passed() throws InterruptedException {
         leader.sql("SELECT pg_drop_replication_slot('events')");
         List<String> names = IntStream.range(0, 6).mapToObj(i -> "slot" + i).toList();
         names.forEach(name -> leader.sql(CREATE.replace("events", name)));

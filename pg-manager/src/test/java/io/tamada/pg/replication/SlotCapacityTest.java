@@ -44,7 +44,7 @@ class SlotCapacityTest extends ServerFixture {
     }
 
     @Test
-    void liveMembersComeFirst() {
+    void live_members_get_their_slots_first() {
         TestServer server = withFourSlots("one");
         server.bootstrap();
         sync(server, plan(Set.of("z"), Set.of()));
@@ -73,7 +73,7 @@ class SlotCapacityTest extends ServerFixture {
     /// The server would not start with it.
     @Test
     @Tag("full")
-    void aLogicalSlotIsNotCopiedToAFullStandby() {
+    void a_logical_slot_is_not_copied_to_a_full_standby() {
         TestServer primary = withFourSlots("one");
         TestServer standby = withFourSlots("two");
         primary.bootstrap(standby);

@@ -120,7 +120,7 @@ class SlotChangesTest {
                     standby             | logical                     | logical ahead  | AdvanceCopy
                     primary             | logical                     | logical ahead  |
                     """)
-    void bringsOneSlotInLine(
+    void the_steps_bring_a_slot_in_line_with_the_plan(
             String server, @Nullable String is, @Nullable String should, @Nullable String steps) {
         Set<String> given = words(server);
         SlotChanges.Facts facts =
@@ -165,7 +165,7 @@ class SlotChangesTest {
                     2      | y        | a     | false | Create a
                     3      | y        | a     | false | Create z, Create a
                     """)
-    void absentMembersGiveWayWhenSlotsRunOut(
+    void slots_of_absent_members_are_dropped_when_slots_run_out(
             int free, String existing, String live, boolean keep, String steps) {
         Map<String, SlotFacts> slots = new HashMap<>();
         words(existing)
@@ -186,7 +186,7 @@ class SlotChangesTest {
     }
 
     @Test
-    void aPauseAllowsOnlyTheDropOfASlotThatCannotBeAdvanced() {
+    void a_pause_allows_only_the_drop_of_a_slot_that_cannot_be_advanced() {
         assertThat(Reason.values())
                 .filteredOn(reason -> reason.action().inPause() == Action.InPause.ALLOWED)
                 .containsExactlyInAnyOrder(
@@ -198,7 +198,7 @@ class SlotChangesTest {
     }
 
     @Test
-    void dropsACopyOnlyIfItsWalIsMissing() {
+    void drops_a_copy_only_if_its_wal_is_missing() {
         assertThat(SlotChanges.afterFailedAdvance("s", "58P01", "no such file"))
                 .isEqualTo(new SlotStep.Drop("s", Reason.COPY_LACKS_WAL));
         assertThat(SlotChanges.afterFailedAdvance("s", "57014", "canceled"))
@@ -206,7 +206,7 @@ class SlotChangesTest {
     }
 
     @Test
-    void dropsVerifiedCopiesWhoseOptionsDifferFromTheLeaders() {
+    void drops_verified_copies_whose_options_differ_from_the_leaders() {
         assertThat(
                         SlotChanges.ofOutdatedCopies(
                                 Set.of("changed", "same", "only-here"),

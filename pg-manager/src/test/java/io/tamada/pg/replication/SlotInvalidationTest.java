@@ -39,7 +39,7 @@ class SlotInvalidationTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"16", "17"})
-    void anInvalidatedSlotThroughWhichAStandbyStreamsIsReplacedEvenInAPause(String version) {
+    void an_invalidated_slot_through_which_a_standby_streams_is_replaced_even_in_a_pause(String version) {
         TestServer one =
                 member("one", version, Map.of("archive_mode", "on", "archive_command", "false"));
         TestServer two = member("two", version, Map.of());
@@ -80,7 +80,7 @@ class SlotInvalidationTest extends ServerFixture {
     }
 
     @Test
-    void theSlotsThatAStandbyKeepsForTheLeaderAreRenewedBeforeTheyExpire() {
+    void the_slots_that_a_standby_keeps_for_the_leader_are_renewed_before_they_expire() {
         Map<String, ?> parameters = Map.of("wal_level", "logical");
         TestServer one = member("one", "18", parameters);
         TestServer two = member("two", "18", parameters);

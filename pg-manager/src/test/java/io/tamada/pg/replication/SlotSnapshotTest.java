@@ -101,14 +101,14 @@ class SlotSnapshotTest extends ServerFixture {
     }
 
     @Test
-    void theCopyYieldsEveryChange() throws SQLException {
+    void the_copy_yields_every_change() throws SQLException {
         standby.succeed(copy());
 
         assertThatTheConsumerMissesNothing();
     }
 
     @Test
-    void aCopyWithoutItsSnapshotGetsItBeforeItIsCalledVerified() throws IOException, SQLException {
+    void a_copy_without_its_snapshot_gets_it_before_it_is_called_verified() throws IOException, SQLException {
         standby.succeed(copy());
         for (Path file : DataDirectory.entries(standby.data().resolve("pg_logical/snapshots"))) {
             Files.delete(file);
@@ -127,7 +127,7 @@ class SlotSnapshotTest extends ServerFixture {
 
     /// An invalidated slot still shows its `catalog_xmin`, but no longer retains those rows.
     @Test
-    void aSlotThatTheLeaderHasLostVerifiesNoCopy() {
+    void a_slot_that_the_leader_has_lost_verifies_no_copy() {
         standby.succeed(copy());
         leader.sql("ALTER SYSTEM SET wal_keep_size = 0");
         leader.sql("ALTER SYSTEM SET max_slot_wal_keep_size = '32MB'");
@@ -160,7 +160,7 @@ class SlotSnapshotTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aSlotThatIsAheadOfTheStandbyIsNotInstalled() {
+    void a_slot_that_is_ahead_of_the_standby_is_not_installed() {
         standby.follow(Upstream.none());
         standby.await("the end of the stream", _ -> !standby.standby().isStreaming());
         leader.sql("INSERT INTO public.t VALUES (0)");

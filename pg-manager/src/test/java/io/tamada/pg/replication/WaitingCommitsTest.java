@@ -14,7 +14,7 @@ import io.tamada.pg.os.OsProcess;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.server.Checkpointer;
 import io.tamada.pg.server.PgInstance;
-import io.tamada.pg.sql.KeptSession;
+import io.tamada.pg.sql.PersistentSession;
 import io.tamada.pg.sql.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -33,7 +33,7 @@ class WaitingCommitsTest extends ServerFixture {
 
     /// A standby is named and lost, and the release for it pauses. Then none is required any more.
     @Test
-    void aReleaseDoesNotWaitForThePauseOfAnEarlierOne() throws SQLException {
+    void a_release_does_not_wait_for_the_pause_of_an_earlier_one() throws SQLException {
         TestServer one = server("one");
         one.bootstrap();
         one.sql("CREATE TABLE public.t (i int)");
@@ -44,7 +44,7 @@ class WaitingCommitsTest extends ServerFixture {
         PgInstance instance = PgInstance.of(one.serverSettings(), new CommandRunner());
         CompletableFuture<Duration> longPause = new CompletableFuture<>();
         try (Background background = new Background(TestServer.TIME);
-                KeptSession sql = new KeptSession(_ -> Sql.open(logins.local()))) {
+                PersistentSession sql = new PersistentSession(_ -> Sql.open(logins.local()))) {
             Checkpointer checkpointer = new Checkpointer(instance, sql);
             WaitingCommits commits =
                     new WaitingCommits(
@@ -77,8 +77,8 @@ class WaitingCommitsTest extends ServerFixture {
             name(one, "");
             assertThat(client).isNotDone();
 
-            checkpointer.sessionHas("");
-            sql.drop();
+            checkpointer.recordSessionNames("");
+            sql.disconnect();
             commits.maintain(primary);
 
             assertThat(client).succeedsWithin(TestServer.PATIENCE);
@@ -86,7 +86,7 @@ class WaitingCommitsTest extends ServerFixture {
     }
 
     @Test
-    void aSessionThatGetsNoCpuIsSignalledOnceForEachWait() throws SQLException {
+    void a_session_that_gets_no_cpu_is_signalled_once_for_each_wait() throws SQLException {
         TestServer one = server("one");
         one.bootstrap();
         one.sql("CREATE TABLE public.t (i int)");
@@ -109,8 +109,8 @@ class WaitingCommitsTest extends ServerFixture {
         one.process(CHECKPOINTER).signal(Signal.STOP);
         name(one, "");
         session.signal(Signal.STOP);
-        try (KeptSession sql =
-                new KeptSession(_ -> Sql.open(Logins.of(one.serverSettings()).local()))) {
+        try (PersistentSession sql =
+                new PersistentSession(_ -> Sql.open(Logins.of(one.serverSettings()).local()))) {
             WaitCancellation waits = new WaitCancellation(sql::one);
 
             assertThat(waits.cancelNew()).containsExactly(Long.toString(session.pid()));

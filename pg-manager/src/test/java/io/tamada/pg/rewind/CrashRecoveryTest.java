@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class CrashRecoveryTest {
 
     @Test
-    void theOptionsOfTheLastStartAreRead() {
+    void the_options_of_the_last_start_are_read() {
         assertThat(
                         CrashRecovery.options(
                                 "/bin/postgres \"-D\" \"/data\" \"--max_connections=50\"\n"))
@@ -15,7 +15,7 @@ class CrashRecoveryTest {
     }
 
     @Test
-    void theOptionsOfDebiansStartAreRead() {
+    void the_options_of_debians_start_are_read() {
         assertThat(
                         CrashRecovery.options(
                                 "postgres \"-D\" \"/data\" \"-c\" \"config_file=/etc/a-b.conf\""))

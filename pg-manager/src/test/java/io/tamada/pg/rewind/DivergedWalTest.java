@@ -161,7 +161,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void theAlarmAfterARewindOutlastsTheAgentAndEndsWithTheFiles() throws IOException {
+    void the_alarm_after_a_rewind_outlasts_the_agent_and_ends_with_the_files() throws IOException {
         loseACommit();
         one.succeed(rewind());
         Path directory = assertRowIsSaved(".lost");
@@ -175,7 +175,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void aCloneSavesTheCommitsOfDataWhoseControlFileIsDamaged() throws IOException {
+    void a_clone_saves_the_commits_of_data_whose_control_file_is_damaged() throws IOException {
         loseACommit();
         Files.write(one.data().resolve("global/pg_control"), new byte[10]);
         one.succeed(reinit());
@@ -184,7 +184,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void aCloneFromAStandbyThatIsStillOnTheOldTimelineSavesTheCommits() throws IOException {
+    void a_clone_from_a_standby_that_is_still_on_the_old_timeline_saves_the_commits() throws IOException {
         String end = two.sql("SELECT pg_last_wal_replay_lsn()");
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         one.succeed(STOP);
@@ -201,7 +201,7 @@ class DivergedWalTest {
 
     /// `two` goes on without a promotion, as a primary does that is started from a disk snapshot.
     @Test
-    void aCloneSavesTheCommitsThatTheSourceHasWrittenOverOnTheSameTimeline() throws IOException {
+    void a_clone_saves_the_commits_that_the_source_has_written_over_on_the_same_timeline() throws IOException {
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         one.succeed(STOP);
         two.succeed(STOP);
@@ -217,7 +217,7 @@ class DivergedWalTest {
 
     /// With `archive_timeout`, most WAL of a quiet database is padding, which is equal everywhere.
     @Test
-    void paddingHidesNoCommitThatTheSourceHasWrittenOver() throws IOException {
+    void padding_hides_no_commit_that_the_source_has_written_over() throws IOException {
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         writeAndSwitch(one, 3);
         one.succeed(STOP);
@@ -234,7 +234,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void commitsInSegmentsThatTheSourceHasRemovedAreSavedWithADoubt() throws IOException {
+    void commits_in_segments_that_the_source_removed_are_saved_with_a_caveat() throws IOException {
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         String forked = one.sql("SELECT pg_walfile_name(pg_current_wal_lsn())");
         writeAndSwitch(one, 3);
@@ -258,7 +258,7 @@ class DivergedWalTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
-    void commitsAreSavedAlthoughTheForkIsNoLongerInTheLocalWal(int written) throws IOException {
+    void commits_are_saved_although_the_fork_is_no_longer_in_the_local_wal(int written) throws IOException {
         writeAndSwitch(one, 2);
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         String kept = one.sql("SELECT pg_walfile_name(pg_current_wal_lsn())");
@@ -281,7 +281,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void aRecordOfSeveralSegmentsHidesNoCommitThatTheSourceHasWrittenOver() throws IOException {
+    void a_record_of_several_segments_hides_no_commit_that_the_source_has_written_over() throws IOException {
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         one.sql("SELECT pg_logical_emit_message(true, '', repeat('x', 40 << 20))");
         one.succeed(STOP);
@@ -295,7 +295,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void theLastCommonCommitIsNotListed() throws IOException {
+    void the_last_common_commit_is_not_listed() throws IOException {
         two.follow(one.upstream());
         String common = one.sql("SELECT txid_current()");
         Lsn end = Lsn.parse(one.sql("SELECT pg_current_wal_insert_lsn()"));
@@ -323,7 +323,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void paddingThatAStandbyHasNotReceivedIsNoDifference() throws IOException {
+    void padding_that_a_standby_has_not_received_is_no_difference() throws IOException {
         two.follow(one.upstream());
         one.sql("CREATE TABLE public.first ()");
         String padded = one.sql("SELECT pg_walfile_name(pg_switch_wal())");
@@ -343,7 +343,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void aCloneOfAStandbyThatIsOnlyBehindSavesNothing() throws IOException {
+    void a_clone_of_a_standby_that_is_only_behind_saves_nothing() throws IOException {
         one.sql("CREATE TABLE public.later AS SELECT generate_series(1, 10000)");
 
         two.succeed(new PostgresTask.Reinitialize(one.upstream(), false));
@@ -352,7 +352,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void nothingIsDiscardedUntilThereIsAPlace() throws IOException {
+    void nothing_is_discarded_until_the_wal_can_be_saved() throws IOException {
         loseACommit();
         assertThat(DivergedWal.obstacle(one.site().settings)).isEmpty();
         blockEveryPlace();
@@ -373,7 +373,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void unconfirmedCommitsRaiseNoAlarmAndDisplaceOnlyTheOldestOfTheirKind() throws IOException {
+    void unconfirmed_commits_raise_no_alarm_and_displace_only_the_oldest_of_their_kind() throws IOException {
         loseACommit();
         List<String> earlier =
                 List.of(
@@ -401,7 +401,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void unconfirmedCommitsWithoutAPlaceDoNotKeepTheMemberOut() throws IOException {
+    void unconfirmed_commits_that_cannot_be_saved_do_not_block_the_rejoin() throws IOException {
         loseACommit();
         blockEveryPlace();
         assertThat(save(LOSSLESS)).contains("their WAL is not saved");
@@ -409,7 +409,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void moreCommitsThanSessionsCannotAllHaveWaited() throws IOException {
+    void more_commits_than_max_connections_count_as_acknowledged() throws IOException {
         int sessions = Integer.parseInt(one.sql("SHOW max_connections"));
         one.sql(
                 "DO $$ BEGIN FOR i IN 1..%d LOOP PERFORM txid_current(); COMMIT; END LOOP; END $$"
@@ -422,8 +422,8 @@ class DivergedWalTest {
     }
 
     @Test
-    void unconfirmedCommitsLeaveTheRoomThatARepairNeeds() throws IOException {
-        assumeTrue(Mounts.shortage(wal(), Long.MAX_VALUE) > 0, "the free space is not known");
+    void unconfirmed_commits_leave_the_room_that_a_repair_needs() throws IOException {
+        assumeTrue(Mounts.missingBytes(wal(), Long.MAX_VALUE) > 0, "the free space is not known");
         loseACommit();
         Path earlier = folder.resolve("one.diverged/one-timeline-1.unconfirmed");
         Files.createFile(Files.createDirectories(earlier).resolve("transactions.txt"));
@@ -447,7 +447,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void certificatesAreSavedBeforeTheStopAtAnyPlaceThatWorks() throws IOException {
+    void certificates_are_saved_before_the_stop_at_any_place_that_works() throws IOException {
         two.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
         two.sql("CHECKPOINT");
         Path certificate = Files.writeString(one.data().resolve("server.crt"), "one");
@@ -470,7 +470,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void aRepeatedAttemptMakesNoSecondCopy() throws IOException {
+    void a_repeated_attempt_makes_no_second_copy() throws IOException {
         loseACommit();
         assertThat(save(ClusterStatus.UNKNOWN)).startsWith("1 committed transactions were lost");
         one.succeed(reinit());
@@ -478,7 +478,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void walWithoutACommitIsNotSaved() throws IOException {
+    void wal_without_a_commit_is_not_saved() throws IOException {
         failOver();
         one.succeed(rewind());
         assertThat(saved()).isEmpty();
@@ -487,7 +487,7 @@ class DivergedWalTest {
 
     /// PostgreSQL creates segments ahead of time, and fills them with zeros.
     @Test
-    void preallocatedSegmentsHideNeitherACommitNorItsAbsence() throws Exception {
+    void preallocated_segments_hide_neither_a_commit_nor_its_absence() throws Exception {
         failOver();
         long size = one.site().data.segmentSize();
         for (int number = 100; number < 200; number++) {
@@ -510,7 +510,7 @@ class DivergedWalTest {
 
     /// A diverged standby removes old segments, and fetches history files.
     @Test
-    void aLaterAttemptKeepsTheSegmentsThatOnlyTheFirstCopyHas() throws IOException {
+    void a_later_attempt_keeps_the_segments_that_only_the_first_copy_has() throws IOException {
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         Path removed = wal().resolve(one.sql("SELECT pg_walfile_name(pg_switch_wal())"));
         one.sql("CREATE TABLE public.later ()");
@@ -527,7 +527,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void theListHasTheCommitsOfASegmentThatAPromotionHasRenamed() throws IOException {
+    void the_list_has_the_commits_of_a_segment_that_a_promotion_has_renamed() throws IOException {
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         String transaction = one.sql("SELECT xmin FROM public.lost");
         Path last = wal().resolve(one.sql("SELECT pg_walfile_name(pg_current_wal_lsn())"));
@@ -549,8 +549,8 @@ class DivergedWalTest {
 
     /// Saved WAL takes space too. Here the source's WAL outgrows the volume instead.
     @Test
-    void theSpaceIsCheckedAgainJustBeforeTheRewind() throws IOException {
-        assumeTrue(Mounts.shortage(wal(), Long.MAX_VALUE) > 0, "the free space is not known");
+    void the_space_is_checked_again_just_before_the_rewind() throws IOException {
+        assumeTrue(Mounts.missingBytes(wal(), Long.MAX_VALUE) > 0, "the free space is not known");
         one.sql("CREATE TABLE public.lost AS SELECT '" + ROW + "'::text AS x");
         two.succeed(new PostgresTask.Promote(Leases.held(), TestServer.PATIENCE));
         two.sql("CHECKPOINT");
@@ -583,7 +583,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void dataOfAnotherClusterHasLostNothingAlthoughItsControlFileIsDamaged() throws IOException {
+    void data_of_another_cluster_has_lost_nothing_although_its_control_file_is_damaged() throws IOException {
         failOver();
         // The servers of a test otherwise share the result of one initdb.
         Map<String, ?> ownIdentifier =
@@ -608,7 +608,7 @@ class DivergedWalTest {
     }
 
     @Test
-    void walThatCannotBeReadIsNotTakenForNothing() throws IOException {
+    void unreadable_wal_is_not_treated_as_free_of_commits() throws IOException {
         loseACommit();
         for (Path file : one.site().data.segments().toList()) {
             Files.delete(file);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class DivergenceCheckTest {
 
     @Test
-    void twoTimelinesOfOneNumberThatBeganElsewhereAreToldApart() {
+    void timelines_with_the_same_number_but_different_start_are_distinguished() {
         assertThat(
                         WalComparison.otherBranch(
                                         DataDirectory.parseHistory(
@@ -28,7 +28,7 @@ final class DivergenceCheckTest {
     }
 
     @Test
-    void aShorterHistoryIsHowALongerOneBegan() {
+    void a_prefix_of_a_history_is_not_a_divergence() {
         assertThat(
                         WalComparison.otherBranch(
                                 DataDirectory.parseHistory("1\t0/3000000\tx\n"),
@@ -37,7 +37,7 @@ final class DivergenceCheckTest {
     }
 
     @Test
-    void aHistoryFileIsReadWhateverTheEncodingOfItsReasons(@TempDir Path root) throws IOException {
+    void a_history_file_is_read_whatever_the_encoding_of_its_reasons(@TempDir Path root) throws IOException {
         Files.writeString(root.resolve("PG_VERSION"), "15\n");
         Files.writeString(
                 Files.createDirectory(root.resolve("pg_wal")).resolve("00000002.history"),
@@ -51,15 +51,15 @@ final class DivergenceCheckTest {
     }
 
     @Test
-    void aMissingHistoryTellsNothing() {
+    void a_missing_history_is_not_a_divergence() {
         assertThat(WalComparison.otherBranch(null, DataDirectory.parseHistory("1\t0/3000000\tx\n")))
                 .isEmpty();
     }
 
     @Test
-    void theFileThatHoldsTheForkIsNamedAsPostgresNamesIt() {
-        BranchStart start =
-                new BranchStart(Timeline.of(14), Lsn.parse("2/35000028"), Lsn.parse("2/36000000"));
+    void the_file_that_holds_the_fork_is_named_as_postgres_names_it() {
+        TimelineStart start =
+                new TimelineStart(Timeline.of(14), Lsn.parse("2/35000028"), Lsn.parse("2/36000000"));
         assertThat(start.fileName(16L << 20)).isEqualTo("0000000E0000000200000035");
         assertThat(start.fileName(64L << 20)).isEqualTo("0000000E000000020000000D");
     }

@@ -22,7 +22,7 @@ class MissedForkTest {
         "3, 1@0/9 2@0/5,       4, 1@0/9 2@0/5 3@0/7, false",
         "3, 1@0/9 2@0/5,       3, 1@0/9 2@0/5,       false"
     })
-    void aRewindMissesAForkBeforeTheEndOfTheLastCommonTimeline(
+    void a_rewind_misses_a_fork_before_the_end_of_the_last_common_timeline(
             int ours, String ourLines, int theirs, String theirLines, boolean missed) {
         assertThat(
                         Fork.isMissedByRewind(

@@ -121,7 +121,7 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void aRewindKeepsTheCertificatesOfTheHost() throws IOException {
+    void a_rewind_keeps_the_certificates_of_the_host() throws IOException {
         diverge();
         giveEachItsFiles();
         old.succeed(rewind());
@@ -131,7 +131,7 @@ class RepairChecksTest extends ServerFixture {
 
     /// As in a directory of root, or for a file that is a mount point.
     @Test
-    void aFileThatCannotBeRenamedIsPutBackInPlace() throws IOException {
+    void a_file_that_cannot_be_renamed_is_put_back_in_place() throws IOException {
         diverge();
         giveEachItsFiles();
         write(leader.data().resolve("tls/ca"), "two", "rw-------");
@@ -145,7 +145,7 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void aCloneReplacesFilesThatAnInterruptedRewindOfAnotherProgramHasEmptied() throws IOException {
+    void a_clone_replaces_files_that_an_interrupted_rewind_of_another_program_has_emptied() throws IOException {
         diverge();
         write(old.data().resolve("server.crt"), "", "rw-------");
         write(leader.data().resolve("server.crt"), "two", "rw-------");
@@ -154,7 +154,7 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void aLoginFileInTheDataDirectoryPreventsACloneOnlyIfTheSourceNeedsIt() throws Exception {
+    void a_login_file_in_the_data_directory_prevents_a_clone_only_if_the_source_needs_it() throws Exception {
         Certificates authority = Certificates.authority(folder.resolve("pki"));
         Certificates.Signed signed = authority.sign("repl", "127.0.0.1");
         String pem = Files.readString(signed.certificate()) + Files.readString(signed.key());
@@ -198,7 +198,7 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void theyOutlastAFailedCloneAndItsAgent() throws IOException {
+    void certificates_survive_a_failed_clone_and_an_agent_restart() throws IOException {
         diverge();
         giveEachItsFiles();
         use(old, "create_replica_methods", List.of("false"));
@@ -235,7 +235,7 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void theyReturnAfterARewindThatFinishedWithoutItsAgent() throws Exception {
+    void certificates_are_restored_after_a_rewind_that_finished_without_its_agent() throws Exception {
         diverge();
         giveEachItsFiles();
         OsProcess program = cancelRewind();
@@ -247,7 +247,7 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void aCertificateThatWasRenewedInTheMeantimeStays() throws Exception {
+    void a_certificate_that_was_renewed_in_the_meantime_stays() throws Exception {
         diverge();
         giveEachItsFiles();
         OsProcess program = cancelRewind();
@@ -260,7 +260,7 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void itAlsoOutlastsTheNextRewind() throws Exception {
+    void a_renewed_certificate_survives_the_next_rewind() throws Exception {
         diverge();
         giveEachItsFiles();
         OsProcess program = cancelRewind();
@@ -271,7 +271,7 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void aStalledRewindIsKilledOnlyIfItsSourceIsGoneAndReplaced() throws Exception {
+    void a_stalled_rewind_is_killed_only_if_its_source_is_gone_and_replaced() throws Exception {
         diverge();
         TestServer third = server("three");
         third.cloneAndStart(leader);
@@ -297,7 +297,7 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void whatTheSourceCannotSendIsFoundBeforehand() throws IOException {
+    void files_that_the_source_cannot_send_are_found_beforehand() throws IOException {
         diverge();
         Path unreadable = write(leader.data().resolve("saved/pg_hba.conf"), "x", "---------");
 
@@ -310,7 +310,7 @@ class RepairChecksTest extends ServerFixture {
 
     /// A base backup skips the link, although SQL functions follow it.
     @Test
-    void whatIsBehindALinkOnTheSourceDoesNotPreventAClone() throws IOException {
+    void files_behind_a_link_on_the_source_do_not_prevent_a_clone() throws IOException {
         diverge();
         write(folder.resolve("volume/private"), "x", "---------");
         write(folder.resolve("volume/" + "x".repeat(100)), "x", "rw-------");
@@ -328,7 +328,7 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void aComparisonOutlastsASlowLoginWithoutWaitingForIt() throws Exception {
+    void a_divergence_check_continues_a_slow_login_in_the_background() throws Exception {
         diverge();
         slowDownLogins();
 
@@ -346,7 +346,7 @@ class RepairChecksTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aRewindWaitsForSlowLogins() {
+    void a_rewind_waits_for_slow_logins() {
         diverge();
         slowDownLogins();
 
@@ -356,7 +356,7 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void aBaseBackupThatWouldFailLeavesTheDataOrGivesWayToTheNextMethod() throws IOException {
+    void a_base_backup_that_would_fail_leaves_the_data_or_gives_way_to_the_next_method() throws IOException {
         diverge();
         Path locked = write(old.data().resolve("locked/file"), "x", "rw-------").getParent();
         Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("r-x------"));
@@ -376,7 +376,7 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void aTablespaceThatThisHostCannotGetIsFoundBeforehand() throws IOException {
+    void a_tablespace_that_this_host_cannot_get_is_found_beforehand() throws IOException {
         diverge();
         Path space = Files.createDirectory(folder.resolve("space"));
         leader.sql("CREATE TABLESPACE space LOCATION '" + space + "'");
@@ -395,7 +395,7 @@ class RepairChecksTest extends ServerFixture {
     }
 
     @Test
-    void aTablespaceInsideTheDataDirectoryIsNeverDestroyed() throws IOException {
+    void a_tablespace_inside_the_data_directory_is_never_destroyed() throws IOException {
         Path inside = Files.createDirectory(old.data().resolve("extra"));
         Path outside = folder.resolve("extra");
         old.sql("CREATE TABLESPACE extra LOCATION '" + inside + "'");

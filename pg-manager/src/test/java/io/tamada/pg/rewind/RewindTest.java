@@ -76,7 +76,7 @@ class RewindTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aStandbyThatWasKilledIsRewoundToo() {
+    void a_standby_that_was_killed_is_rewound_too() {
         old.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
         assertThat(old.manager.fence(old.soon())).isTrue();
         rewinds();
@@ -90,13 +90,13 @@ class RewindTest extends ServerFixture {
     }
 
     @Test
-    void itIsBroughtFromThere() {
+    void missing_wal_is_restored_from_the_archive() {
         rewinds();
     }
 
     /// Since PostgreSQL 13 by `pg_rewind` itself, where the server's configuration says how.
     @Test
-    void itIsBroughtForOneThatWasAStandbySince() throws IOException {
+    void missing_wal_is_restored_for_a_former_primary_that_ran_as_a_standby() throws IOException {
         old.succeed(new PostgresTask.StartStandby(Upstream.none(), false, TestServer.PATIENCE));
         old.succeed(FAST);
         removeArchivedWal();
@@ -106,7 +106,7 @@ class RewindTest extends ServerFixture {
     /// After a segment switch the insert position is behind a page header, where no record ends.
     @Test
     @Tag("full")
-    void aSourceThatWritesNothingDoesNotKeepItFromAcceptingConnections() {
+    void a_standby_rewound_from_an_idle_source_accepts_connections() {
         OsProcess writer =
                 leader.process(
                         "SELECT pid FROM pg_stat_activity WHERE backend_type = 'background writer'");
@@ -124,7 +124,7 @@ class RewindTest extends ServerFixture {
     }
 
     @Test
-    void aReadOnlyKeyDoesNotBreakIt() throws IOException {
+    void a_read_only_key_does_not_break_the_rewind() throws IOException {
         var readOnly = PosixFilePermissions.fromString("r--------");
         for (TestServer server : List.of(old, leader)) {
             Path key = Files.writeString(server.data().resolve("server.key"), "key");
@@ -136,7 +136,7 @@ class RewindTest extends ServerFixture {
     }
 
     @Test
-    void halfRewoundDataIsNeverStarted() throws IOException {
+    void half_rewound_data_is_never_started() throws IOException {
         Path blocked = old.data().resolve("global/pg_filenode.map");
         Files.setPosixFilePermissions(blocked, PosixFilePermissions.fromString("r--------"));
         TaskResult result = old.run(new PostgresTask.Rewind(leader.upstream()));
@@ -160,7 +160,7 @@ class RewindTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aRewindThatFailedBeforeItChangedAnythingMayRunAgain() {
+    void a_rewind_that_failed_before_it_changed_anything_may_run_again() {
         old.section.put("rewind", List.of("no-such-option"));
         old.restartAgent();
         assertThat(old.run(new PostgresTask.Rewind(leader.upstream())))
@@ -173,7 +173,7 @@ class RewindTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aRewindIsFlushedEvenIfTheOptionsSayOtherwise() {
+    void a_rewind_is_flushed_even_if_the_options_say_otherwise() {
         Path arguments = folder.resolve("arguments");
         Path recording =
                 Scripts.write(

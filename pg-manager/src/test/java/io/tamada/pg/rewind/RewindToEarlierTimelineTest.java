@@ -70,7 +70,7 @@ class RewindToEarlierTimelineTest extends ServerFixture {
     }
 
     @Test
-    void anUpstreamOnTheAbandonedTimelineDoesNotKeepItFromStarting() {
+    void an_upstream_on_the_abandoned_timeline_does_not_keep_it_from_starting() {
         // It may need WAL from the source before it accepts connections.
         var start =
                 new PostgresTask.StartStandby(promoted.upstream(), false, Duration.ofSeconds(2));
@@ -81,14 +81,14 @@ class RewindToEarlierTimelineTest extends ServerFixture {
     }
 
     @Test
-    void anArchiveWithTheAbandonedTimelineDoesNotKeepItFromStarting() throws IOException {
+    void an_archive_with_the_abandoned_timeline_does_not_keep_it_from_starting() throws IOException {
         Files.copy(promoted.data().resolve("pg_wal").resolve(HISTORY), archive.resolve(HISTORY));
 
         assertFollowsSource();
     }
 
     @Test
-    void filesOfTheAbandonedTimelineInItsWalDirectoryDoNotKeepItFromStarting() throws IOException {
+    void files_of_the_abandoned_timeline_in_its_wal_directory_do_not_keep_it_from_starting() throws IOException {
         try (var files = Files.newDirectoryStream(promoted.data().resolve("pg_wal"), "00000002*")) {
             for (Path file : files) {
                 Path copy = standby.data().resolve("pg_wal").resolve(file.getFileName());

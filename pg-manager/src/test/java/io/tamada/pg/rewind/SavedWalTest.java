@@ -20,7 +20,7 @@ class SavedWalTest {
     private static final long GIGABYTE = 1L << 30;
 
     @Test
-    void unconfirmedCommitsAreDeletedOnlyIfTheRepairThenFits(@TempDir Path folder)
+    void unconfirmed_commits_are_deleted_only_if_the_repair_then_fits(@TempDir Path folder)
             throws IOException {
         ServerSettings settings =
                 ServerSettings.of(
@@ -49,7 +49,7 @@ class SavedWalTest {
     }
 
     @Test
-    void aCloneNeedsNoRoomForTheWalThatItsSourceRetains() {
+    void a_clone_needs_no_room_for_the_wal_that_its_source_retains() {
         assertThat(new RepairSpace(20 * GIGABYTE, 0, 7, 17).expectedForClone()).isEqualTo(7);
     }
 }

@@ -122,7 +122,7 @@ class DetachedServerTest extends ServerFixture {
     @Tag("full")
     @ParameterizedTest
     @MethodSource("all")
-    void theServerIsStoppedAndThePathIsLeftAlone(Detachment way, Agent agent) throws Exception {
+    void the_server_is_stopped_and_the_path_is_left_alone(Detachment way, Agent agent) throws Exception {
         bootstrap();
         stop(agent, () -> way.happenIn(folder));
 
@@ -140,26 +140,26 @@ class DetachedServerTest extends ServerFixture {
     }
 
     @Test
-    void aCopyIsNotMistakenForTheServerByTheNextAgent() throws Exception {
-        theServerIsStoppedAndThePathIsLeftAlone(
+    void a_copy_is_not_mistaken_for_the_server_by_the_next_agent() throws Exception {
+        the_server_is_stopped_and_the_path_is_left_alone(
                 Detachment.REPLACED_BY_A_STANDBY_COPY, Agent.RESTARTS_WITHOUT_ITS_FILES);
     }
 
     @Test
-    void theGuardOfAFrozenAgentStopsARenamedServer() throws Exception {
-        theServerIsStoppedAndThePathIsLeftAlone(Detachment.REPLACED_BY_A_COPY, Agent.IS_FROZEN);
+    void the_guard_of_a_frozen_agent_stops_a_renamed_server() throws Exception {
+        the_server_is_stopped_and_the_path_is_left_alone(Detachment.REPLACED_BY_A_COPY, Agent.IS_FROZEN);
     }
 
     @Test
-    void aServerWithAnUnreadablePidFileIsStoppedAndStartsAgain() throws Exception {
-        theServerIsStoppedAndThePathIsLeftAlone(
+    void a_server_with_an_unreadable_pid_file_is_stopped_and_starts_again() throws Exception {
+        the_server_is_stopped_and_the_path_is_left_alone(
                 Detachment.INACCESSIBLE, Agent.RESTARTS_WITHOUT_ITS_FILES);
     }
 
     @Tag("full")
     @ParameterizedTest
     @EnumSource
-    void anotherClusterAtThePathKeepsRunning(Agent agent) throws Exception {
+    void another_cluster_at_the_path_keeps_running(Agent agent) throws Exception {
         Path theirs = Files.createDirectory(folder.resolve("theirs")).resolve("data");
         TestServer other = server("other", Map.of("data_dir", theirs.toString()));
         other.bootstrap();
@@ -182,7 +182,7 @@ class DetachedServerTest extends ServerFixture {
     @Tag("full")
     @ParameterizedTest
     @EnumSource(names = {"RUNS", "RESTARTS", "IS_FROZEN", "IS_KILLED", "IS_KILLED_TWICE"})
-    void orphansAreKilled(Agent agent) throws Exception {
+    void orphans_are_killed(Agent agent) throws Exception {
         bootstrap();
         Event orphaned =
                 () -> {
@@ -203,7 +203,7 @@ class DetachedServerTest extends ServerFixture {
     }
 
     @Test
-    void aLookReportsOrphansAndTheUpkeepFencesThem() throws Exception {
+    void a_probe_reports_orphans_and_maintenance_kills_them() throws Exception {
         bootstrap();
         processes.forEach(process -> process.signal(Signal.STOP));
         processes.getFirst().signal(Signal.KILL);
@@ -222,15 +222,15 @@ class DetachedServerTest extends ServerFixture {
     }
 
     @Test
-    void aStopEndsTheOrphansOfARenamedServer() throws Exception {
-        orphansAreKilled(Agent.RESTARTS);
+    void a_stop_ends_the_orphans_of_a_renamed_server() throws Exception {
+        orphans_are_killed(Agent.RESTARTS);
     }
 
     /// A package upgrade deletes the executable, and may install another.
     @Tag("full")
     @ParameterizedTest
     @EnumSource
-    void aServerWithoutItsExecutableIsStopped(Agent agent) throws Exception {
+    void a_server_without_its_executable_is_stopped(Agent agent) throws Exception {
         Path installed = UnpackedServer.ofThisMachine();
         Detachment.run(
                 folder,
@@ -251,7 +251,7 @@ class DetachedServerTest extends ServerFixture {
     }
 
     @Test
-    void theFaultEndsWhenTheDirectoryIsBack() throws Exception {
+    void the_fault_ends_when_the_directory_is_back() throws Exception {
         bootstrap();
         Detachment.PARENT_RENAMED.happenIn(folder);
         assertUnseen();
@@ -269,7 +269,7 @@ class DetachedServerTest extends ServerFixture {
     }
 
     @Test
-    void aDetachedStandbyIsReplacedOnlyOnRequest() throws Exception {
+    void a_detached_standby_is_replaced_only_on_request() throws Exception {
         TestServer primary = server("primary");
         primary.bootstrap(server);
         Detachment.REPLACED_BY_A_COPY.happenIn(folder);
@@ -289,7 +289,7 @@ class DetachedServerTest extends ServerFixture {
     }
 
     @Test
-    void aDirectoryThatIsReplacedAfterTheServerHasEndedIsNoFault() throws Exception {
+    void a_directory_that_is_replaced_after_the_server_has_ended_is_no_fault() throws Exception {
         bootstrap();
         processes.forEach(process -> process.signal(Signal.KILL));
         Eventually.await("its end", () -> processes.stream().noneMatch(OsProcess::isAlive));

@@ -44,7 +44,7 @@ class LockFilesTest extends ServerFixture {
     /// A kill leaves them empty, a loss of power may leave zeros.
     @ParameterizedTest(name = "{0} bytes")
     @ValueSource(ints = {0, 80})
-    void filesThatWereNeverFilledAreRemoved(int length) throws IOException {
+    void empty_lock_files_are_removed(int length) throws IOException {
         Files.write(pidFile, new byte[length]);
         server.succeed(new PostgresTask.CrashRecovery());
 
@@ -54,7 +54,7 @@ class LockFilesTest extends ServerFixture {
     }
 
     @Test
-    void socketsAreLookedForWhereTheServerWillMakeThem() throws IOException {
+    void sockets_are_looked_for_where_the_server_will_make_them() throws IOException {
         Path second = Files.createDirectory(folder.resolve("second one"));
         Files.writeString(
                 server.data().resolve("postgresql.auto.conf"),
@@ -67,21 +67,21 @@ class LockFilesTest extends ServerFixture {
 
     /// As in a container that was started again: its processes count from 1.
     @Test
-    void theNumberInTheLockOfASocketMayBeAStrangersByNow() throws IOException {
+    void a_socket_lock_with_a_reused_pid_does_not_prevent_a_start() throws IOException {
         Files.writeString(socketLock, stranger.pid() + "\n" + server.data() + "\n");
 
         server.succeed(START);
     }
 
     @Test
-    void theNumberOfAKilledRecoveryMayBeAStrangersByNow() throws IOException {
+    void the_reused_pid_of_a_killed_recovery_does_not_prevent_a_start() throws IOException {
         Files.writeString(pidFile, -stranger.pid() + "\n" + server.data() + "\n");
 
         server.succeed(START);
     }
 
     @Test
-    void theSocketOfAnotherServerIsLeftToIt() throws IOException {
+    void the_socket_of_another_server_is_left_to_it() throws IOException {
         String lock = stranger.pid() + "\n" + folder.resolve("other") + "\n";
         Files.writeString(socketLock, lock);
 
@@ -90,7 +90,7 @@ class LockFilesTest extends ServerFixture {
     }
 
     @Test
-    void aServerInSingleUserModeKeepsItsLockAlsoBeforeItIsFilled() throws Exception {
+    void a_server_in_single_user_mode_keeps_its_lock_also_before_it_is_filled() throws Exception {
         String postgres = server.site().binaries.path("postgres");
         Process single =
                 new ProcessBuilder(postgres, "--single", "-D", server.data().toString(), "postgres")

@@ -72,7 +72,7 @@ class OrphanedProcessesTest {
     }
 
     @Test
-    void theNextAgentWaitsForIt() throws Exception {
+    void the_next_agent_waits_for_an_orphaned_rewind() throws Exception {
         leaveDuringRewind();
         assertThat(rewinds()).hasSize(1);
         PostgresTask start =
@@ -92,7 +92,7 @@ class OrphanedProcessesTest {
     }
 
     @Test
-    void itEndsWhereTheDataIsReplaced() throws Exception {
+    void an_orphaned_rewind_is_killed_when_the_data_is_replaced() throws Exception {
         leaveDuringRewind();
 
         two.succeed(new PostgresTask.Reinitialize(one.upstream(), true));
@@ -101,7 +101,7 @@ class OrphanedProcessesTest {
     }
 
     @Test
-    void aRefusedReinitLeavesItRunning() throws Exception {
+    void a_refused_reinit_leaves_an_orphaned_rewind_running() throws Exception {
         leaveDuringRewind();
         assertThat(two.run(new PostgresTask.Reinitialize(Upstream.none(), true)))
                 .isInstanceOf(TaskResult.Failed.class);

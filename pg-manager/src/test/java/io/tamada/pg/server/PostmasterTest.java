@@ -59,14 +59,14 @@ class PostmasterTest {
     }
 
     @Test
-    void whatADeadServerHasLeftIsEnded() throws IOException {
+    void the_processes_of_a_dead_server_are_killed() throws IOException {
         OsProcess session = start();
         assertThat(postmaster().killOrphans()).isTrue();
         assertThat(session.isAlive()).isFalse();
     }
 
     @Test
-    void whatHasJustBeenStartedIsNoOrphan() throws IOException {
+    void a_newly_started_process_is_not_an_orphan() throws IOException {
         Postmaster postmaster = postmaster();
         OsProcess server = Objects.requireNonNull(postmaster.launch(this::start));
         assertThat(postmaster.killOrphans()).isTrue();
@@ -74,7 +74,7 @@ class PostmasterTest {
     }
 
     @Test
-    void aServerThatWasStartedAndDiedLeavesOrphansToo() throws IOException {
+    void a_server_that_was_started_and_died_leaves_orphans_too() throws IOException {
         Postmaster postmaster = postmaster();
         OsProcess server = Objects.requireNonNull(postmaster.launch(this::start));
         OsProcess session = start();
@@ -85,7 +85,7 @@ class PostmasterTest {
     }
 
     @Test
-    void whatIsAboutToBecomeTheServerIsFencedToo() throws IOException {
+    void a_process_that_is_about_to_become_the_server_is_fenced_too() throws IOException {
         Postmaster postmaster = postmaster();
         OsProcess shell =
                 Objects.requireNonNull(postmaster.launch(() -> start(Path.of("/bin/sleep"), data)));
@@ -94,7 +94,7 @@ class PostmasterTest {
     }
 
     @Test
-    void theNameOfTheProgramMayBeLongOrThatOfAScript() throws IOException {
+    void the_name_of_the_program_may_be_long_or_that_of_a_script() throws IOException {
         Path server = Files.copy(program, folder.resolve("postgres"));
         Path other = Files.copy(program, folder.resolve("postgres-of-another-make"));
         Path wrapped = Files.copy(program, folder.resolve(".postgres-wrapped"));
@@ -106,7 +106,7 @@ class PostmasterTest {
     }
 
     @Test
-    void theServerWhoseDataWasCopiedWhileItRanIsLeftAlone() throws IOException {
+    void the_server_whose_data_was_copied_while_it_ran_is_left_alone() throws IOException {
         Path original = Files.createDirectory(folder.resolve("original"));
         OsProcess server = start(program, original);
         Instant began =

@@ -27,7 +27,7 @@ class PublishedAddressTest {
                     all hosts are served      | b:5433          | b:5433        | 0.0.0.0:5432     | a:5432        | b:5432
                     never loopback for others | 10.0.0.2:5432   | 10.0.0.2:5432 | localhost:5432   |               | 10.0.0.2:5432
                     """)
-    void onlyWhatTheServerServesIsPublished(
+    void only_an_address_that_the_server_listens_on_is_published(
             String change,
             String listen,
             String connect,

@@ -51,7 +51,7 @@ class ServerEventsTest extends ServerFixture {
     }
 
     @Test
-    void callbacksAreCalledWithEventRoleAndScope() {
+    void callbacks_are_called_with_event_role_and_scope() {
         Path log = folder.resolve("callbacks");
         TestServer one = server("one", callbacksInto(log));
         one.bootstrap();
@@ -72,7 +72,7 @@ class ServerEventsTest extends ServerFixture {
     /// The rows of "Callback events" in docs/reference/callbacks.md that the test above lacks. A
     /// standby leader is in `SameAsPatroniTest`.
     @Test
-    void everyChangeOfAStandbyCallsItsCallbackOnce() {
+    void every_change_of_a_standby_calls_its_callback_once() {
         Path log = folder.resolve("callbacks");
         TestServer one = server("one");
         TestServer two = server("two", callbacksInto(log));
@@ -108,7 +108,7 @@ class ServerEventsTest extends ServerFixture {
     }
 
     @Test
-    void aCrashedPrimaryThatCannotStartIsDemoted() throws IOException {
+    void a_crashed_primary_that_cannot_start_is_demoted() throws IOException {
         Path log = folder.resolve("callbacks");
         TestServer one = server("one", callbacksInto(log));
         one.bootstrap();
@@ -129,7 +129,7 @@ class ServerEventsTest extends ServerFixture {
     }
 
     @Test
-    void aStopIsToldAfterTheCheckpointWhileTheServerServes() {
+    void a_stop_is_announced_after_the_checkpoint_while_the_server_still_runs() {
         TestServer one = server("one", Map.of());
         one.bootstrap();
         List<String> told = new ArrayList<>();
@@ -153,7 +153,7 @@ class ServerEventsTest extends ServerFixture {
     }
 
     @Test
-    void callbacksAreToldOfAServerThatAnEarlierAgentHasStarted() throws IOException {
+    void callbacks_run_for_a_server_that_an_earlier_agent_has_started() throws IOException {
         Path log = folder.resolve("callbacks");
         TestServer one = server("one", callbacksInto(log));
         TestServer two = server("two", callbacksInto(folder.resolve("callbacks-two")));
@@ -184,7 +184,7 @@ class ServerEventsTest extends ServerFixture {
     }
 
     @Test
-    void commandsRunBeforeAPromotionAndBeforeAStop() throws IOException {
+    void commands_run_before_a_promotion_and_before_a_stop() throws IOException {
         Path allowed = folder.resolve("allowed");
         Path stops = folder.resolve("stops");
         Path pidFile = folder.resolve("one/postmaster.pid");
@@ -225,7 +225,7 @@ class ServerEventsTest extends ServerFixture {
     }
 
     @Test
-    void callbacksAreToldOfAFencedServer() {
+    void callbacks_run_for_a_fenced_server() {
         Path log = folder.resolve("callbacks");
         TestServer one = server("one", callbacksInto(log));
         one.bootstrap();
@@ -234,7 +234,7 @@ class ServerEventsTest extends ServerFixture {
     }
 
     @Test
-    void callbacksAreToldOfAStartThatOutlastsItsTask() throws IOException {
+    void callbacks_run_for_a_start_that_outlasts_its_task() throws IOException {
         Path log = folder.resolve("callbacks");
         Path hold = folder.resolve("hold");
         Path programs = UnpackedServer.ofThisMachine();
@@ -273,7 +273,7 @@ class ServerEventsTest extends ServerFixture {
 
     /// Recent minor releases let this receiver wait for a minute, and earlier ones let it fail.
     @Test
-    void aReceiverThatIsAheadOfItsUpstreamDoesNotDelayAStop() {
+    void a_receiver_that_is_ahead_of_its_upstream_does_not_delay_a_stop() {
         TestServer one = server("one", Map.of());
         TestServer ahead = server("ahead", Map.of());
         TestServer behind = server("behind", Map.of());
@@ -309,7 +309,7 @@ class ServerEventsTest extends ServerFixture {
     }
 
     @Test
-    void aPrimaryThatWasRestartedByHandIsAnnouncedAgain() throws Exception {
+    void a_primary_that_was_restarted_by_hand_is_announced_again() throws Exception {
         Path log = folder.resolve("callbacks");
         TestServer one = server("one", callbacksInto(log));
         one.bootstrap();

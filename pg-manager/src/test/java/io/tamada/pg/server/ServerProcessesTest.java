@@ -22,7 +22,7 @@ class ServerProcessesTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"main", "archiver (1)"})
-    void rolesAndClustersWithTheNamesOfProcessesAreNotTakenForThem(String cluster)
+    void roles_and_clusters_with_the_names_of_processes_are_not_taken_for_them(String cluster)
             throws SQLException {
         TestServer one = server("one");
         one.manager.settings(

@@ -46,7 +46,7 @@ class BinariesTest {
     }
 
     @Test
-    void theServerIsAskedAgainOnlyWhenItHasBeenReplaced() throws Exception {
+    void the_version_is_read_again_only_after_the_executable_is_replaced() throws Exception {
         install("17.2");
         assertThat(versionUnderNewSettings()).isEqualTo("17");
         assertThat(versionUnderNewSettings()).isEqualTo("17");

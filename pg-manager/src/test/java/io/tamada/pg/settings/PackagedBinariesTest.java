@@ -26,7 +26,7 @@ class PackagedBinariesTest {
     }
 
     @Test
-    void theOnlyServerIsChosenUnlessThePathHasOne() throws IOException {
+    void the_only_server_is_chosen_unless_the_path_has_one() throws IOException {
         Path server = install("usr/lib/postgresql/15/bin");
         Files.createDirectories(root.resolve("usr/lib/postgresql/17/bin"));
         assertThat(chosen("/missing")).isEqualTo(server);
@@ -34,7 +34,7 @@ class PackagedBinariesTest {
     }
 
     @Test
-    void amongSeveralOnlyTheDataDecides() throws IOException {
+    void the_datas_version_selects_among_several_installations() throws IOException {
         Path older = install("usr/pgsql-15/bin");
         install("usr/pgsql-17/bin");
         assertThat(chosen("")).isNull();

@@ -11,7 +11,7 @@ class ConnInfoTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a b", "a\tb\n", "'a'", "a\\", "port=1 host=x"})
-    void aValueIsReadAsItWasWritten(String value) {
+    void a_value_is_read_as_it_was_written(String value) {
         String text =
                 new ConnInfo()
                         .put("sslpassword", value)
@@ -22,7 +22,7 @@ class ConnInfoTest {
     }
 
     @Test
-    void quotedValuesAreUnderstood() {
+    void quoted_values_are_understood() {
         String text = "user=repl password='a host=b' host = 'h' keepalives_idle=10";
 
         assertThat(ConnInfo.value(text, "host")).isEqualTo("h");

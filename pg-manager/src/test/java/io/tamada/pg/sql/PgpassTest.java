@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PgpassTest {
 
     @Test
-    void usersAreFoundAsLibpqFindsThem(@TempDir Path folder) throws IOException {
+    void users_are_found_as_libpq_finds_them(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("pgpass"), "#ü:*:*:old:x\n", ISO_8859_1);
         Files.writeString(file, "\\:\\:1:*:*:jürgen:x\n*:*:*:a\\:b:x\n", APPEND);
 

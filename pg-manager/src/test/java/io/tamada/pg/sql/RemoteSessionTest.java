@@ -55,7 +55,7 @@ class RemoteSessionTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aServerThatAdmitsNobodyHasNotRefusedTheLogin(boolean libpq) throws Exception {
+    void an_unavailable_server_is_not_reported_as_a_refused_login(boolean libpq) throws Exception {
         TestServer server = server("one");
         server.bootstrap();
         ServerParts instance = server.site();
@@ -76,7 +76,7 @@ class RemoteSessionTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aWrongPasswordIsRefusedAndSentOnce(boolean libpq) throws Exception {
+    void a_wrong_password_is_refused_and_sent_once(boolean libpq) throws Exception {
         TestServer server = server("one");
         server.bootstrap();
         server.sql("ALTER ROLE rewinder PASSWORD 'another'");
@@ -91,7 +91,7 @@ class RemoteSessionTest extends ServerFixture {
 
     /// LDAP and PAM reject a wrong password with the same SQLSTATE.
     @Test
-    void aLoginThatTheServerRejectsForBothIsNotRepeatedSoon() {
+    void a_login_rejected_for_both_the_driver_and_psql_is_not_repeated_soon() {
         TestServer server =
                 server(
                         "one",
@@ -114,7 +114,7 @@ class RemoteSessionTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void bothReadRowsFilesAndWal(boolean libpq) throws Exception {
+    void the_driver_and_libpq_both_read_rows_files_and_wal(boolean libpq) throws Exception {
         TestServer server = server("one");
         server.bootstrap();
         Lsn end = Lsn.parse(server.sql("SELECT pg_switch_wal()"));
@@ -161,12 +161,12 @@ class RemoteSessionTest extends ServerFixture {
                             session.copyWal(Timeline.of(1), start, 1, SEGMENT, (_, _, _) -> {}))
                     .isInstanceOfSatisfying(
                             SQLException.class,
-                            e -> assertThat(WalStream.isGone(e)).as("%s", e).isTrue());
+                            e -> assertThat(WalStream.isSegmentRemoved(e)).as("%s", e).isTrue());
         }
     }
 
     @Test
-    void anOutputOfPsqlThatWouldFillTheHeapIsRefused() throws Exception {
+    void an_output_of_psql_that_would_fill_the_heap_is_refused() throws Exception {
         TestServer server = server("one");
         server.bootstrap();
 

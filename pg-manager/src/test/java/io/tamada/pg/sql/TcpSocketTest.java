@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class TcpSocketTest {
 
     @Test
-    void anInterruptEndsTheDriversWaitForASilentServer() throws Exception {
+    void an_interrupt_ends_the_drivers_wait_for_an_unresponsive_server() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Properties login = new Properties();
             login.setProperty("user", "app");
@@ -34,7 +34,7 @@ class TcpSocketTest {
     }
 
     @Test
-    void aNameThatWasLeftToAProxyIsResolved() throws Exception {
+    void a_host_name_that_the_driver_left_for_a_proxy_is_resolved() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket socket = new TcpSocket()) {
             socket.connect(InetSocketAddress.createUnresolved("127.0.0.1", server.getLocalPort()));

@@ -23,7 +23,7 @@ class BlockerPlanTest {
         "false, true, 1200, EndOldest",
         "false, false, 9000, Wait"
     })
-    void guessesOnlyWhenReplayHasHadTimeToMoveOn(
+    void oldest_transactions_are_terminated_only_after_replay_had_time_to_continue(
             boolean identified, boolean sleeps, long millis, String step) {
         Step next =
                 BlockerPlan.at("0/1", null, 0).next(new Facts(identified, sleeps, millis * MILLIS));
@@ -32,7 +32,7 @@ class BlockerPlanTest {
     }
 
     @Test
-    void eachGuessAtOneRecordEndsTwiceAsMany() {
+    void each_round_at_the_same_record_terminates_twice_as_many() {
         BlockerPlan plan = null;
         List<Long> counts = new ArrayList<>();
         for (long now = 0; now <= 8000 * MILLIS; now += 100 * MILLIS) {

@@ -23,7 +23,7 @@ import io.tamada.pg.os.RuntimeFiles;
 import io.tamada.pg.os.Signal;
 import io.tamada.pg.server.ServerLog;
 import io.tamada.pg.server.ServerProcesses;
-import io.tamada.pg.server.Usage;
+import io.tamada.pg.server.ProcessUsage;
 import io.tamada.pg.sql.RemoteSession;
 import io.tamada.pg.sql.Sql;
 import java.io.IOException;
@@ -66,7 +66,7 @@ class BusyServerTest extends ServerFixture {
     }
 
     @Test
-    void aRewindFetchesTheWalThatTheShutdownHasRemoved() {
+    void a_rewind_fetches_the_wal_that_the_shutdown_has_removed() {
         Map<String, ?> settings = Map.of("parameters", parameters(Map.of("wal_keep_size", "16MB")));
         TestServer old = server("one", settings);
         TestServer leader = server("two", settings);
@@ -94,7 +94,7 @@ class BusyServerTest extends ServerFixture {
     }
 
     @Test
-    void whatUsersSetForTheirSessionsStopsNeitherACloneNorARewind() {
+    void session_defaults_of_users_break_neither_a_clone_nor_a_rewind() {
         TestServer old = server("one");
         TestServer leader = server("two");
         old.bootstrap();
@@ -124,7 +124,7 @@ class BusyServerTest extends ServerFixture {
 
     /// The slots of the other members are not advanced beyond it.
     @Test
-    void aStandbyReportsTheRedoPointOfItsRestartpoint() {
+    void a_standby_reports_the_redo_point_of_its_restartpoint() {
         TestServer one = server("one");
         TestServer two = server("two");
         one.bootstrap(two);
@@ -143,7 +143,7 @@ class BusyServerTest extends ServerFixture {
 
     /// The kernel shows when it will next probe each connection, in hundredths of a second.
     @Test
-    void aStandbyAndItsToolsProbeTheirSource() throws IOException {
+    void a_standby_and_its_tools_probe_their_source() throws IOException {
         TestServer one = server("one");
         Path arguments = folder.resolve("arguments");
         Path wrapper =
@@ -183,7 +183,7 @@ class BusyServerTest extends ServerFixture {
     }
 
     @Test
-    void theSlotOfAnAbsentMemberGivesWayWithItsWalSender() {
+    void the_slot_of_an_absent_member_is_released_with_its_wal_sender() {
         // No disk has room for two such checkpoints.
         TestServer one =
                 server(
@@ -234,7 +234,7 @@ class BusyServerTest extends ServerFixture {
     }
 
     @Test
-    void commitsDoNotWaitForABusyCheckpointer() {
+    void commits_do_not_wait_for_a_busy_checkpointer() {
         TestServer one = server("one");
         one.bootstrap();
         one.configure(Map.of("synchronous_mode", true));
@@ -263,7 +263,7 @@ class BusyServerTest extends ServerFixture {
     }
 
     @Test
-    void refusedLoginsAreNoProgressOfAShutdown() throws SQLException {
+    void refused_logins_do_not_count_as_shutdown_progress() throws SQLException {
         TestServer one =
                 server(
                         "one",
@@ -302,7 +302,7 @@ class BusyServerTest extends ServerFixture {
     }
 
     @Test
-    void loginsBehindALockedCatalogDoNotPileUpAndAreNoOutage() throws SQLException {
+    void logins_behind_a_locked_catalog_do_not_pile_up_and_are_no_outage() throws SQLException {
         TestServer one = server("one");
         one.bootstrap();
         one.configure(
@@ -341,7 +341,7 @@ class BusyServerTest extends ServerFixture {
     }
 
     @Test
-    void aLoginTriggerStopsNeitherTheAgentNorARewind() throws SQLException {
+    void a_login_trigger_stops_neither_the_agent_nor_a_rewind() throws SQLException {
         TestServer one = server("one");
         one.bootstrap();
         Assumptions.assumeTrue(
@@ -364,7 +364,7 @@ class BusyServerTest extends ServerFixture {
     }
 
     @Test
-    void sessionsThatOverloadTheHostGiveWayToTheAgent() throws Exception {
+    void sessions_that_overload_the_host_get_a_lower_priority() throws Exception {
         TestServer one = server("one");
         one.bootstrap();
         int count = 8 * Runtime.getRuntime().availableProcessors() + 3;
@@ -408,7 +408,7 @@ class BusyServerTest extends ServerFixture {
             TestServer.awaitTrue(
                     "lower priorities",
                     () -> {
-                        assertThat(backends).noneMatch(backend -> Usage.of(backend).isStopped());
+                        assertThat(backends).noneMatch(backend -> ProcessUsage.of(backend).isStopped());
                         return backends.stream().allMatch(backend -> nice(backend) >= 10);
                     });
         }
@@ -422,7 +422,7 @@ class BusyServerTest extends ServerFixture {
     }
 
     @Test
-    void autovacuumEndsBeforeTheCheckpointsOfAShutdown() {
+    void autovacuum_ends_before_the_checkpoints_of_a_shutdown() {
         TestServer server =
                 server(
                         "vacuumed",

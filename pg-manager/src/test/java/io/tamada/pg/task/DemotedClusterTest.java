@@ -39,7 +39,7 @@ class DemotedClusterTest extends ServerFixture {
     }
 
     @Test
-    void itCanFollowAServerThatWasPromotedFromTheArchive() throws Exception {
+    void the_demoted_primary_can_follow_a_server_promoted_from_the_archive() throws Exception {
         Path archive = Files.createDirectory(folder.resolve("archive"));
         TestServer old = archiving("cp %p " + archive + "/%f");
         TestServer far =
@@ -59,7 +59,7 @@ class DemotedClusterTest extends ServerFixture {
     }
 
     @Test
-    void aFailureOfTheArchiveIsReported() {
+    void a_failure_of_the_archive_is_reported() {
         TestServer old = archiving("test -e postmaster.pid");
 
         assertThat(old.run(DEMOTE)).isInstanceOf(TaskResult.Failed.class);

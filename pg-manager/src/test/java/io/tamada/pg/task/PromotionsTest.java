@@ -67,7 +67,7 @@ class PromotionsTest extends ServerFixture {
     }
 
     @Test
-    void twoPromotionsAtOnePositionDifferAndKeepTheirIdentity() {
+    void two_promotions_at_one_position_differ_and_keep_their_identity() {
         TestServer one = server("one");
         TestServer two = server("two");
         TestServer three = server("three");
@@ -103,7 +103,7 @@ class PromotionsTest extends ServerFixture {
     }
 
     @Test
-    void aSkippedNumberLetsStandbysFollowAndItsFirstUserRewind() {
+    void after_a_skipped_timeline_standbys_follow_and_its_former_primary_rewinds() {
         TestServer one = server("one");
         TestServer lost = server("lost");
         TestServer next = server("next");
@@ -130,7 +130,7 @@ class PromotionsTest extends ServerFixture {
     }
 
     @Test
-    void aRecoveryFromTheArchiveFindsTheTimelineAfterASkippedNumber() throws IOException {
+    void a_recovery_from_the_archive_finds_the_timeline_after_a_skipped_number() throws IOException {
         TestServer one = server("one", archiving());
         TestServer next = server("next", archiving());
         TestServer reader = server("reader", archiving());
@@ -148,7 +148,7 @@ class PromotionsTest extends ServerFixture {
     }
 
     @Test
-    void aStandbyIgnoresAForeignHistoryFileAndStillFollowsAFailover() throws IOException {
+    void a_standby_ignores_a_foreign_history_file_and_still_follows_a_failover() throws IOException {
         TestServer one = server("one", archiving());
         TestServer next = server("next", archiving());
         TestServer standby = server("standby", archiving());
@@ -198,7 +198,7 @@ class PromotionsTest extends ServerFixture {
     }
 
     @Test
-    void aStandbyThatAimsAtAnAbandonedTimelineIsRestartedToFollowTheNextOne() throws IOException {
+    void a_standby_targeting_an_abandoned_timeline_is_restarted_to_follow_the_next() throws IOException {
         TestServer one = server("one");
         TestServer lost = server("lost");
         TestServer standby = server("standby");
@@ -220,7 +220,7 @@ class PromotionsTest extends ServerFixture {
     }
 
     @Test
-    void aPromotionBeforeTheForkOfAnAbandonedTimelineDoesNotDescendFromIt() throws IOException {
+    void a_promotion_before_the_fork_of_an_abandoned_timeline_does_not_descend_from_it() throws IOException {
         TestServer one = server("one");
         TestServer lost = server("lost");
         TestServer next = server("next");
@@ -248,7 +248,7 @@ class PromotionsTest extends ServerFixture {
     }
 
     @Test
-    void aStandbyReportsATimelineThatItReceivedBetweenTwoProbes() {
+    void a_standby_reports_a_timeline_that_it_received_between_two_probes() {
         TestServer one = server("one");
         TestServer next = server("next");
         TestServer standby = server("standby");

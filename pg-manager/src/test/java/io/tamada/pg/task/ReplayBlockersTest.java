@@ -59,7 +59,7 @@ class ReplayBlockersTest extends ServerFixture {
                 SNAPSHOT + " | DELETE FROM public.t WHERE i < 50 | VACUUM public.t",
                 PIN + " | " + DEAD_ROW + " | VACUUM public.t"
             })
-    void onlyTheSessionInTheWayEnds(String report, String change, String conflict)
+    void only_the_blocking_session_is_terminated(String report, String change, String conflict)
             throws SQLException {
         try (Connection elsewhere = session(standby, "template1", SNAPSHOT);
                 Connection idle = session(standby, "postgres", "BEGIN; SELECT 1");
@@ -80,7 +80,7 @@ class ReplayBlockersTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void noOtherSessionEndsWhileAProcessIsSlowToReact(boolean startupIsSlow)
+    void no_other_session_ends_while_a_process_is_slow_to_react(boolean startupIsSlow)
             throws SQLException, InterruptedException {
         try (Connection idle = session(standby, "postgres", "BEGIN; SELECT 1");
                 Connection blocker = session(standby, "postgres", PIN)) {
@@ -98,7 +98,7 @@ class ReplayBlockersTest extends ServerFixture {
             try {
                 TestServer.awaitTrue("the suspension", () -> !slow.isSleeping());
                 for (int i = 0; i < 20; i++) {
-                    assertThat(blockers.end()).isTrue();
+                    assertThat(blockers.terminateNext()).isTrue();
                     time.advance(Duration.ofSeconds(2));
                 }
             } finally {

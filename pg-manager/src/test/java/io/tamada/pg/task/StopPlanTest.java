@@ -57,7 +57,7 @@ class StopPlanTest {
         "35, true, true, reading, reading",
         "60, true, true, reading, escalate"
     })
-    void aStallEndsTheSendersThatBlockAndThenTheFastShutdown(
+    void a_stall_terminates_blocking_senders_and_then_escalates(
             int stalled, boolean written, boolean toSite, String senders, String steps) {
         StopPlan.Facts facts =
                 new StopPlan.Facts(
@@ -86,7 +86,7 @@ class StopPlanTest {
         ", 9, 4, true, false, ''",
         ", 9, 3, false, false, ''"
     })
-    void aShutdownThatMakesProgressIsCutShortOnlyByItsLimits(
+    void a_shutdown_that_makes_progress_is_cut_short_only_by_its_limits(
             @Nullable Integer timeout,
             int elapsed,
             @Nullable Integer sinceCheckpoint,
@@ -108,9 +108,9 @@ class StopPlanTest {
     }
 
     @Test
-    void theLastLookFallsOnTheTimeout() {
+    void the_last_check_is_at_the_timeout() {
         StopPlan plan = new StopPlan(Duration.ofMillis(1200), STALL_LIMIT, false);
 
-        assertThat(plan.nextLook(Duration.ofSeconds(1))).isEqualTo(Duration.ofMillis(200));
+        assertThat(plan.nextCheckIn(Duration.ofSeconds(1))).isEqualTo(Duration.ofMillis(200));
     }
 }

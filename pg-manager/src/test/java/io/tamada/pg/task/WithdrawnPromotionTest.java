@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class WithdrawnPromotionTest extends ServerFixture {
 
     @Test
-    void theServerIsStoppedBeforeItAcceptsWrites() throws Exception {
+    void the_server_is_stopped_before_it_accepts_writes() throws Exception {
         TestServer one = server("one");
         TestServer two = server("two");
         one.bootstrap(two);

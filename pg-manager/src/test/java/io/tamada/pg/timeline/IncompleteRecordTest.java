@@ -52,7 +52,7 @@ class IncompleteRecordTest extends ServerFixture {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"10", "18"})
-    void aStandbyAndTheFormerPrimaryJoinALeaderThatWritesLittle(String major) throws IOException {
+    void a_standby_and_the_former_primary_join_a_leader_that_writes_little(String major) throws IOException {
         programs = UnpackedServer.settings(major);
         TestServer one = server("one", Map.of());
         TestServer two = server("two", Map.of());
@@ -72,7 +72,7 @@ class IncompleteRecordTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aStandbyThatHasConfirmedWalAfterTheRecordReportsTheGapUntilItIsFilled(boolean inLastPage)
+    void a_standby_that_has_confirmed_wal_after_the_record_reports_the_gap_until_it_is_filled(boolean inLastPage)
             throws Exception {
         TestServer one = server("one", Map.of());
         TestServer two = server("two", Map.of());
@@ -107,7 +107,7 @@ class IncompleteRecordTest extends ServerFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {10, 20})
-    void aDelayedStandbyTakesNoLargeRecordForAGap(int megabytes) throws Exception {
+    void a_delayed_standby_takes_no_large_record_for_a_gap(int megabytes) throws Exception {
         TestServer one = server("one", Map.of());
         TestServer two = server("two", Map.of());
         TestServer three = server("three", Map.of());
@@ -139,7 +139,7 @@ class IncompleteRecordTest extends ServerFixture {
     }
 
     @Test
-    void theEndIsFoundJustAfterALargeRecordOfTheParentTimeline() throws Exception {
+    void the_end_is_found_just_after_a_large_record_of_the_parent_timeline() throws Exception {
         TestServer one = server("one", Map.of());
         TestServer two = server("two", Map.of());
         one.bootstrap(two);
@@ -164,7 +164,7 @@ class IncompleteRecordTest extends ServerFixture {
     }
 
     @Test
-    void theEndIsFoundAfterACrashInTheMiddleOfALargeRecord() throws Exception {
+    void the_end_is_found_after_a_crash_in_the_middle_of_a_large_record() throws Exception {
         TestServer one = server("one", Map.of());
         one.bootstrap();
         one.sql("SELECT pg_switch_wal()");
@@ -186,7 +186,7 @@ class IncompleteRecordTest extends ServerFixture {
     }
 
     @Test
-    void commitsAfterTheForkPointAreNotHidden() throws Exception {
+    void commits_after_the_fork_point_are_not_hidden() throws Exception {
         TestServer one = server("one", Map.of());
         TestServer two = server("two", Map.of());
         one.bootstrap(two);

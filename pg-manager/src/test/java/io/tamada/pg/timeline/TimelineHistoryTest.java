@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class TimelineHistoryTest extends ServerFixture {
 
     @Test
-    void aPrimaryTellsWhereItsPresentTimelineBegan() {
+    void a_primary_reports_where_its_current_timeline_began() {
         TestServer one = server("one");
         TestServer two = server("two");
         one.bootstrap(two);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
 class KeptDataTest extends ServerFixture {
 
     @Test
-    void aDirectoryThatPgUpgradeHasLeftIsNeitherClonedOverNorMovedAside() throws IOException {
+    void a_directory_that_pg_upgrade_has_left_is_neither_cloned_over_nor_moved_aside() throws IOException {
         TestServer primary = server("one");
         TestServer old = server("two");
         primary.bootstrap(old);
@@ -54,7 +54,7 @@ class KeptDataTest extends ServerFixture {
     }
 
     @Test
-    void aReinitKeepsWalAndTablespacesOnTheirVolumes() throws IOException {
+    void a_reinit_keeps_wal_and_tablespaces_on_their_volumes() throws IOException {
         TestServer primary = server("one");
         TestServer standby = server("two");
         Path space = Files.createDirectory(folder.resolve("space"));
@@ -84,7 +84,7 @@ class KeptDataTest extends ServerFixture {
     }
 
     @Test
-    void aReinitMovesAsideWhatRemainsOfLostData() throws Exception {
+    void a_reinit_moves_aside_what_remains_of_lost_data() throws Exception {
         Path wal = folder.resolve("wal");
         TestServer primary = server("one");
         TestServer standby =
@@ -104,7 +104,7 @@ class KeptDataTest extends ServerFixture {
     }
 
     @Test
-    void aReinitOfIntactDataMovesAsideWhatOccupiesTheWalDirectory() throws IOException {
+    void a_reinit_of_intact_data_moves_aside_what_occupies_the_wal_directory() throws IOException {
         TestServer primary = server("one");
         TestServer standby = server("two");
         primary.bootstrap(standby);
@@ -133,7 +133,7 @@ class KeptDataTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void whatCannotBeKeptBesideTheWalVolumeIsKeptBesideTheData(
+    void files_that_cannot_be_kept_beside_the_wal_volume_are_kept_beside_the_data(
             @TempDir(factory = OtherFileSystem.class) Path mounts) throws IOException {
         Path wal = mounts.resolve("wal");
         Files.writeString(
@@ -160,7 +160,7 @@ class KeptDataTest extends ServerFixture {
     }
 
     @Test
-    void aReinitDoesNotMoveTheTablespaceOfARunningServer() throws IOException {
+    void a_reinit_does_not_move_the_tablespace_of_a_running_server() throws IOException {
         TestServer primary = server("one");
         Path space = Files.createDirectory(folder.resolve("space"));
         primary.bootstrap();
@@ -174,7 +174,7 @@ class KeptDataTest extends ServerFixture {
     }
 
     @Test
-    void aBackupRestoredOverAnInterruptedCloneIsNotBootstrappedOver() throws Exception {
+    void a_backup_restored_over_an_interrupted_clone_is_not_bootstrapped_over() throws Exception {
         TestServer primary = server("one");
         TestServer restored = server("two");
         primary.bootstrap();
@@ -189,7 +189,7 @@ class KeptDataTest extends ServerFixture {
     }
 
     @Test
-    void aPointInTimeRecoveryPreparedByHandIsNotStartedAsAStandby() throws IOException {
+    void a_point_in_time_recovery_prepared_by_hand_is_not_started_as_a_standby() throws IOException {
         TestServer server = server("one");
         server.bootstrap();
         server.succeed(FAST);
@@ -208,7 +208,7 @@ class KeptDataTest extends ServerFixture {
 
     /// The restored standby also has WAL after the target, as it came from the archive.
     @Test
-    void oneThatAnotherMemberHasCompletedIsStartedAndEndsWhereThatOneDid() throws Exception {
+    void a_point_in_time_recovery_follows_the_member_that_completed_it() throws Exception {
         TestServer old = server("one");
         TestServer promoted = server("two");
         TestServer restored = server("three");
@@ -257,7 +257,7 @@ class KeptDataTest extends ServerFixture {
 
     /// Kubernetes does that to a volume with `fsGroup`.
     @Test
-    void aDirectoryThatBecameGroupWritableStarts() throws IOException {
+    void a_directory_that_became_group_writable_starts() throws IOException {
         TestServer server = server("one");
         server.bootstrap();
         server.succeed(FAST);

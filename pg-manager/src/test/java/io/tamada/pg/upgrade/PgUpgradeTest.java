@@ -36,7 +36,7 @@ class PgUpgradeTest {
 
     @ParameterizedTest
     @CsvSource({"13, 16", "18, 19"})
-    void noBackgroundWorkerRunsAndThePageFormatIsKept(int from, int to) throws Exception {
+    void no_background_worker_runs_and_the_page_format_is_kept(int from, int to) throws Exception {
         Map<String, Object> settings = new HashMap<>(UnpackedServer.settings("" + from));
         settings.put(
                 "parameters",
@@ -51,7 +51,7 @@ class PgUpgradeTest {
             String user;
             try (Connection server = old.manager.connect("postgres", TestServer.PATIENCE)) {
                 var target = new UpgradeRecord.Programs(to, programs(to).binDir().toString());
-                user = NewCluster.create(old.site().settings, server, target, next, null, false);
+                user = UpgradeTargetCluster.create(old.site().settings, server, target, next, null, false);
             }
             old.succeed(new Stop(Stop.Mode.FAST, false, null, Stop.Reason.UPGRADE));
             Files.delete(old.data().resolve(WORKERS_FILE));
@@ -78,7 +78,7 @@ class PgUpgradeTest {
     }
 
     @Test
-    void theCheckNamesTheIndexesThatANewUnicodeVersionAffects() throws Exception {
+    void the_check_names_the_indexes_that_a_new_unicode_version_affects() throws Exception {
         Path next = folder.resolve("new");
         try (TestServer old = new TestServer("old", folder, UnpackedServer.settings("18"))) {
             old.bootstrap();
@@ -89,7 +89,7 @@ class PgUpgradeTest {
                         server,
                         "CREATE TABLE public.people (name text COLLATE pg_c_utf8); CREATE UNIQUE INDEX people_name ON public.people (lower(name))");
                 var target = new UpgradeRecord.Programs(19, programs(19).binDir().toString());
-                user = NewCluster.create(old.site().settings, server, target, next, null, false);
+                user = UpgradeTargetCluster.create(old.site().settings, server, target, next, null, false);
             }
 
             List<UpgradeWarning> warnings =

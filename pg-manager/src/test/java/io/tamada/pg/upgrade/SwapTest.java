@@ -63,8 +63,8 @@ class SwapTest {
         before = files();
         WorkFile work = WorkFile.of(Volume.at(data), PLAN, "/15");
         work.enter(Stage.BUILDING);
-        fill(work.data().next(), Volume.at(folder.resolve("wal")).next(), 17);
-        work.built(null, RawControl.of(work.data().next()));
+        fill(work.data().newData(), Volume.at(folder.resolve("wal")).newData(), 17);
+        work.recordNewData(null, RawControl.of(work.data().newData()));
         work.enter(Stage.SWAPPING);
     }
 
@@ -89,7 +89,7 @@ class SwapTest {
         try (Stream<Path> paths = Files.walk(folder)) {
             for (Path path :
                     paths.filter(each ->
-                                    !Trees.isDirectory(each)
+                                    !UpgradeFileOperations.isDirectory(each)
                                             && !each.toString().matches(".*\\.(programs|intent)"))
                             .toList()) {
                 all.put(
@@ -103,7 +103,7 @@ class SwapTest {
     }
 
     @Test
-    void theJournalHasTheExchangeAndTheDeletion() throws IOException {
+    void the_journal_has_the_exchange_and_the_deletion() throws IOException {
         List<ServerAction> journal = new ArrayList<>();
         try (var _ = upgrade.onAction(journal::add)) {
             upgrade.swap();
@@ -137,7 +137,7 @@ class SwapTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5})
-    void anInterruptedSwapIsCompleted(int renames) throws IOException {
+    void an_interrupted_swap_is_completed(int renames) throws IOException {
         interrupt(renames);
         upgrade.swap();
         assertThat(folder.resolve("data.upgrade/old/pg_wal/segment")).hasContent("WAL of 15");
@@ -160,14 +160,14 @@ class SwapTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5})
-    void anInterruptedSwapIsUndone(int renames) throws Exception {
+    void an_interrupted_swap_is_undone(int renames) throws Exception {
         interrupt(renames);
         upgrade.restore(UpgradeRecord.of(PLAN));
         assertThat(files()).isEqualTo(before);
     }
 
     @Test
-    void oldDataIsNeverRestoredOnceAServerHasRunOnItsTableFiles() throws Exception {
+    void old_data_is_never_restored_once_a_server_has_run_on_its_table_files() throws Exception {
         upgrade.swap();
         Files.writeString(data.resolve("global/pg_control"), "in production");
         upgrade.restore(UpgradeRecord.of(PLAN));
@@ -188,7 +188,7 @@ class SwapTest {
     }
 
     @Test
-    void aMemberThatIsClonedAfterARollbackKeepsItsCertificate() throws Exception {
+    void a_member_that_is_cloned_after_a_rollback_keeps_its_certificate() throws Exception {
         upgrade.swap();
         upgrade.join();
         Files.writeString(data.resolve("server.crt"), "own");
@@ -198,7 +198,7 @@ class SwapTest {
     }
 
     @Test
-    void aMemberThatIsClonedByTheUpgradeKeepsItsCertificate() throws Exception {
+    void a_member_that_is_cloned_by_the_upgrade_keeps_its_certificate() throws Exception {
         Files.writeString(data.resolve("global/pg_control"), "1234567890");
         Files.writeString(data.resolve("server.crt"), "own");
         upgrade.setAside(new SystemId("2222222222"));
@@ -208,7 +208,7 @@ class SwapTest {
     }
 
     @Test
-    void keptDataIsBroughtBackWithItsWalAndTablespace() throws Exception {
+    void kept_data_is_brought_back_with_its_wal_and_tablespace() throws Exception {
         upgrade.swap();
         upgrade.join();
         upgrade.restore(UpgradeRecord.of(PLAN));
@@ -231,20 +231,20 @@ class SwapTest {
     }
 
     @Test
-    void oldWalIsFreedUnlessTheArchiverStillNeedsIt() throws Exception {
+    void old_wal_is_freed_unless_the_archiver_still_needs_it() throws Exception {
         Files.writeString(folder.resolve("wal/waiting"), "needed");
         Files.createFile(
                 Files.createDirectory(folder.resolve("wal/archive_status"))
                         .resolve("waiting.ready"));
         upgrade.swap();
-        upgrade.free();
+        upgrade.freeOldData();
         assertThat(folder.resolve("wal.upgrade/old")).isEmptyDirectory();
         upgrade.cleanUp(false);
         assertThat(folder.resolve("wal.unarchived-id/waiting")).hasContent("needed");
     }
 
     @Test
-    void forgettingAnUpgradeDeletesNoData() throws Exception {
+    void forgetting_an_upgrade_deletes_no_data() throws Exception {
         upgrade.swap();
         upgrade.forget();
         assertThat(upgrade.state(false)).isEqualTo(LocalState.of(null, null));

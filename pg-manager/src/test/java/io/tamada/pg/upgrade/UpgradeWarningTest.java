@@ -14,7 +14,7 @@ class UpgradeWarningTest {
     @TempDir private Path folder;
 
     @Test
-    void everyWarningIsFoundWithItsFile() throws IOException {
+    void every_warning_is_found_with_its_file() throws IOException {
         Files.write(folder.resolve("odd.txt"), List.of("In database: shop", "  public.orders"));
 
         List<UpgradeWarning> warnings =
@@ -45,11 +45,11 @@ class UpgradeWarningTest {
     }
 
     @Test
-    void aLongListIsWholeOnlyInTheLog() {
+    void a_long_list_is_whole_only_in_the_log() {
         List<String> indexes = IntStream.range(0, 500).mapToObj(i -> "public.index" + i).toList();
         UpgradeWarning warning = new UpgradeWarning("text", "unicode_dependent_rels.txt", indexes);
 
         assertThat(warning.finding().message()).hasSizeLessThan(1000).contains("index0 ", "log");
-        assertThat(warning.whole()).contains(indexes);
+        assertThat(warning.fullText()).contains(indexes);
     }
 }

@@ -10,10 +10,10 @@ public final class Allowlist {
 
     private final Networks networks;
     private final List<String> hosts;
-    private final HostNames names;
+    private final HostAddressCache names;
     private final List<String> problems;
 
-    public Allowlist(List<String> entries, HostNames names) {
+    public Allowlist(List<String> entries, HostAddressCache names) {
         List<Networks.Network> literals = new ArrayList<>();
         List<String> others = new ArrayList<>();
         List<String> found = new ArrayList<>();

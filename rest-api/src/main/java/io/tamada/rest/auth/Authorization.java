@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Authorization {
 
     /// The access level of a route.
-    public enum Guard {
+    public enum AccessLevel {
         /// No restrictions.
         OPEN,
         /// Reads cluster details. Unrestricted unless `authenticate_reads` is on.
@@ -30,7 +30,7 @@ public final class Authorization {
     }
 
     /// Returns the response for a host that is not a member's, when no password, client certificate or allowlist is configured.
-    public static Response outsider(Request request) {
+    public static Response nonMemberRefusal(Request request) {
         return Response.text(
                 403,
                 "Access is denied: "
@@ -41,7 +41,7 @@ public final class Authorization {
 
     private final RestSettings settings;
     private final boolean publicConfig;
-    private final Insiders insiders;
+    private final MemberHosts memberHosts;
     private final List<Credentials> accepted;
     private final Allowlist allowed;
     private final MemberAddresses members;
@@ -54,13 +54,13 @@ public final class Authorization {
             RestSettings settings,
             List<Credentials> accepted,
             boolean publicConfig,
-            HostNames names,
-            Insiders insiders,
+            HostAddressCache names,
+            MemberHosts memberHosts,
             AuthRateLimiter rateLimiter) {
         this.settings = settings;
         this.accepted = accepted;
         this.publicConfig = publicConfig;
-        this.insiders = insiders;
+        this.memberHosts = memberHosts;
         this.members = new MemberAddresses(names);
         this.allowed = new Allowlist(settings.allowlist(), names);
         this.origins = new OriginValidator(settings);
@@ -75,53 +75,53 @@ public final class Authorization {
     /// Returns the error response, or null if the request is allowed.
     ///
     /// @param view the last cluster state read from the DCS, regardless of its age
-    public @Nullable Response refusal(Guard guard, Request request, @Nullable ClusterView view)
+    public @Nullable Response refusal(AccessLevel accessLevel, Request request, @Nullable ClusterView view)
             throws InterruptedException {
-        if (guard == Guard.READS_CONFIG) {
-            return refusal(publicConfig ? Guard.READS_DETAILS : Guard.CHANGES_STATE, request, view);
+        if (accessLevel == AccessLevel.READS_CONFIG) {
+            return refusal(publicConfig ? AccessLevel.READS_DETAILS : AccessLevel.CHANGES_STATE, request, view);
         }
-        if (guard == Guard.OPEN
-                || (guard == Guard.READS_DETAILS && !settings.authenticateReads())) {
+        if (accessLevel == AccessLevel.OPEN
+                || (accessLevel == AccessLevel.READS_DETAILS && !settings.authenticateReads())) {
             return null;
         }
-        if (guard != Guard.READS_DETAILS) {
-            Response refusal = origins.refusal(request.page());
+        if (accessLevel != AccessLevel.READS_DETAILS) {
+            Response refusal = origins.refusal(request.browserHeaders());
             if (refusal != null) {
                 return refusal;
             }
-            if (!isFromAllowedAddress(guard, request, view)) {
+            if (!isFromAllowedAddress(accessLevel, request, view)) {
                 return Response.text(403, "Access is denied");
             }
         }
-        if (guard == Guard.CHANGES_STATE
+        if (accessLevel == AccessLevel.CHANGES_STATE
                 && settings.admitsOnlyMembers()
-                && !insiders.include(request.remote(), view)) {
-            return outsider(request);
+                && !memberHosts.includes(request.remote(), view)) {
+            return nonMemberRefusal(request);
         }
         if (settings.verifiesClients() && !request.clientCertificate()) {
             return Response.text(403, "client certificate required");
         }
-        return accepted.isEmpty() ? null : passwordRefusal(guard, request, view);
+        return accepted.isEmpty() ? null : passwordRefusal(accessLevel, request, view);
     }
 
     /// Whether [#refusal] leaves it to the caller to check the sender that the body names.
-    public boolean dependsOnSender(Guard guard) {
+    public boolean dependsOnSender(AccessLevel accessLevel) {
         // An allowlist that consists only of members does not apply to failsafe requests.
-        return guard == Guard.FAILSAFE
+        return accessLevel == AccessLevel.FAILSAFE
                 ? accepted.isEmpty()
                         && !settings.verifiesClients()
                         && settings.allowlist().isEmpty()
-                : guard == Guard.GROUP_EVENT && settings.admitsOnlyMembers();
+                : accessLevel == AccessLevel.GROUP_EVENT && settings.admitsOnlyMembers();
     }
 
     private @Nullable Response passwordRefusal(
-            Guard guard, Request request, @Nullable ClusterView view) throws InterruptedException {
+            AccessLevel accessLevel, Request request, @Nullable ClusterView view) throws InterruptedException {
         String header = request.authorization();
         if (header == null) {
             return unauthorized(request, "no auth header received");
         }
         if (rateLimiter.isLimited(request.remote())
-                && !isFailsafeFromMember(guard, request, view)) {
+                && !isFailsafeFromMember(accessLevel, request, view)) {
             return Response.text(
                             429,
                             "too many failed authentication attempts from this address; try again later")
@@ -135,24 +135,24 @@ public final class Authorization {
     }
 
     /// Password guessing from a member's host must not block that member's failsafe requests.
-    private boolean isFailsafeFromMember(Guard guard, Request request, @Nullable ClusterView view)
+    private boolean isFailsafeFromMember(AccessLevel accessLevel, Request request, @Nullable ClusterView view)
             throws InterruptedException {
-        return guard == Guard.FAILSAFE && view != null && members.contain(request.remote(), view);
+        return accessLevel == AccessLevel.FAILSAFE && view != null && members.includes(request.remote(), view);
     }
 
-    private boolean isFromAllowedAddress(Guard guard, Request request, @Nullable ClusterView view)
+    private boolean isFromAllowedAddress(AccessLevel accessLevel, Request request, @Nullable ClusterView view)
             throws InterruptedException {
         boolean byMembers = settings.allowlistIncludeMembers();
         boolean unrestricted =
-                settings.allowlist().isEmpty() && (!byMembers || guard == Guard.FAILSAFE);
+                settings.allowlist().isEmpty() && (!byMembers || accessLevel == AccessLevel.FAILSAFE);
         return unrestricted
                 || allowed.contains(request.remote())
-                || (byMembers && view != null && members.contain(request.remote(), view));
+                || (byMembers && view != null && members.includes(request.remote(), view));
     }
 
     /// Returns a 401 response. The console asks for the password itself, so it gets an authentication scheme that browsers do not know. For `Basic`, they would show their own prompt.
     private static Response unauthorized(Request request, String text) {
-        String scheme = "same-origin".equals(request.page().site()) ? "Console" : "Basic";
+        String scheme = "same-origin".equals(request.browserHeaders().site()) ? "Console" : "Basic";
         return Response.text(401, text).with("WWW-Authenticate", scheme + " realm=\"Patroni\"");
     }
 }

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// Resolves the source addresses of the cluster members.
 public final class MemberAddresses {
 
-    private final HostNames names;
+    private final HostAddressCache names;
 
-    MemberAddresses(HostNames names) {
+    MemberAddresses(HostAddressCache names) {
         this.names = names;
     }
 
     /// Returns true if a member in the view has this address.
-    boolean contain(InetAddress address, ClusterView view) throws InterruptedException {
+    boolean includes(InetAddress address, ClusterView view) throws InterruptedException {
         List<String> hosts =
                 withFailsafeList(
                         hosts(view.members().values().stream().map(MemberStatus::apiUrl)), view);
@@ -50,8 +50,8 @@ public final class MemberAddresses {
     /// Returns an empty text for an invalid URL.
     public static String host(@Nullable String url) {
         try {
-            UrlHost place = url == null ? null : UrlHost.of(URI.create(url));
-            return place == null ? "" : place.host();
+            UrlHost urlHost = url == null ? null : UrlHost.of(URI.create(url));
+            return urlHost == null ? "" : urlHost.host();
         } catch (IllegalArgumentException e) {
             return "";
         }

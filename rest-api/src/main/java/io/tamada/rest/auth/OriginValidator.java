@@ -2,7 +2,7 @@ package io.tamada.rest.auth;
 
 import io.tamada.io.host.UrlHost;
 import io.tamada.rest.RestSettings;
-import io.tamada.rest.http.Page;
+import io.tamada.rest.http.BrowserHeaders;
 import io.tamada.rest.http.Response;
 import java.net.URI;
 import java.util.Locale;
@@ -23,7 +23,7 @@ final class OriginValidator {
 
     /// Returns the error response, or null if the request is not from a browser or its origin is
     /// allowed.
-    @Nullable Response refusal(Page page) {
+    @Nullable Response refusal(BrowserHeaders page) {
         String origin = page.origin();
         if (isAllowed(page.site(), origin, page.host())) {
             return null;
@@ -55,12 +55,12 @@ final class OriginValidator {
         } catch (IllegalArgumentException e) {
             return false;
         }
-        UrlHost place = UrlHost.of(from);
-        return place != null
+        UrlHost urlHost = UrlHost.of(from);
+        return urlHost != null
                 && from.getRawAuthority().equalsIgnoreCase(host)
                 && (settings.credentials() != null
                         || settings.tls() != null
-                        || isOwn(place.host()));
+                        || isOwn(urlHost.host()));
     }
 
     /// IP addresses and names without a dot cannot be registered in public DNS.

@@ -27,12 +27,12 @@ public final class OwnHost {
     }
 
     /// Returns the path and query that ask a member about an address.
-    static String question(InetAddress address) {
+    static String requestPath(InetAddress address) {
         // The zone of an IPv6 address means nothing on another host.
         return PATH + "?" + ADDRESS + "=" + address.getHostAddress().replaceFirst("%.*", "");
     }
 
-    public static Response answer(Request request) {
+    public static Response handle(Request request) {
         String text = request.parameter(ADDRESS);
         InetAddress address = text == null ? null : Networks.address(text);
         return address == null

@@ -50,7 +50,7 @@ record AllMembers(HaNode node) {
             throws InterruptedException {
         String url = member.apiUrl();
         if (url == null) {
-            return new Reply.Silent("it has not published an address");
+            return new Reply.NoMemberResponse("it has not published an address");
         }
         return node.peers() instanceof MemberRelay relay
                 ? relay.forward(
@@ -59,6 +59,6 @@ record AllMembers(HaNode node) {
                         path,
                         body,
                         Deadline.after(node.time(), timeout))
-                : new Reply.Silent("this member cannot query others");
+                : new Reply.NoMemberResponse("this member cannot query others");
     }
 }

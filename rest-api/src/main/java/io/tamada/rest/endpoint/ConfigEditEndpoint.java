@@ -14,7 +14,7 @@ import io.tamada.operations.config.ConfigMerge;
 import io.tamada.operations.config.ConfigPlan;
 import io.tamada.operations.config.ConfigPlan.Kind;
 import io.tamada.operations.config.ConfigPlan.Remark;
-import io.tamada.operations.config.Refusals;
+import io.tamada.operations.config.ConfigRefusalText;
 import io.tamada.operations.config.TrialResult;
 import io.tamada.operations.plan.internal.Plan;
 import io.tamada.operations.protocol.ErrorCode;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param ownCheck this member's `POST /config-check`
 record ConfigEditEndpoint(
-        HaNode node, StoreCommands store, ConfigEndpoint config, Endpoint ownCheck) {
+        HaNode node, DcsCommands store, ConfigEndpoint config, Endpoint ownCheck) {
 
     private record ShownRemark(
             List<String> members, String message, boolean refuses, boolean needsConfirmation) {
@@ -41,33 +41,33 @@ record ConfigEditEndpoint(
         static ShownRemark of(Remark remark, List<String> members) {
             // A refused value is not stored, so nothing is used in its place.
             String message =
-                    remark.isProblem() ? Refusals.of(List.of(remark.text())) : remark.text();
+                    remark.isProblem() ? ConfigRefusalText.of(List.of(remark.text())) : remark.text();
             return new ShownRemark(
                     members, message, remark.isProblem(), remark.kind() == Kind.NEEDS_CONFIRMATION);
         }
     }
 
-    static Operation operation() {
-        return Operation.of(
+    static OpenApiOperation operation() {
+        return OpenApiOperation.of(
                         "Reviews or stores an edit of the dynamic configuration. As with `tamadactl edit-config`, what others have changed meanwhile is kept, and all members try the result.")
                 .body(
                         "`before`, the configuration that was edited, and the result: either the object `after`, or its JSON `text`. To store it, also the `revision` and optionally the `basis` that its review returned.")
                 .query(
                         ConfigEndpoint.DRY_RUN,
                         "If `true`, stores nothing and returns the review. It has the `current` configuration and its `revision`, the resulting `config`, the `findings`, and whether the edit is `acceptable`. `conflicts` lists the settings that somebody else has changed differently; `config` has their values. Send `basis` back to confirm the findings that have `needs_confirmation`.")
-                .answers(200, "The review, or the new configuration.")
-                .answers(
+                .responses(200, "The review, or the new configuration.")
+                .responses(
                         400,
                         "A field is missing, a key appears twice, or the edit is not acceptable.")
-                .answers(
+                .responses(
                         409,
                         "The configuration is no longer at that revision, the edit has conflicts, or a finding needs confirmation that is not in the `basis`.")
-                .answers(502, "The DCS rejected the write.")
-                .answers(503, "The DCS is unreachable, or another check is running.");
+                .responses(502, "The DCS rejected the write.")
+                .responses(503, "The DCS is unreachable, or another check is running.");
     }
 
     Response post(Request request) throws InterruptedException {
-        if (Bodies.required(request) instanceof Bodies.Body.Bad(Response answer)) {
+        if (RequestBodies.required(request) instanceof RequestBodies.Body.Bad(Response answer)) {
             return answer;
         }
         ConfigDocument body;
@@ -80,19 +80,19 @@ record ConfigEditEndpoint(
             return Response.error(400, ErrorCode.INVALID_CONFIG, Errors.text(e));
         }
         if (!(body.at("before") instanceof Map && body.at("after") instanceof Map)
-                || !(request.isAsked(ConfigEndpoint.DRY_RUN)
+                || !(request.hasFlag(ConfigEndpoint.DRY_RUN)
                         || body.at("revision") instanceof String)) {
             return Response.text(
                     400, "before and after must be objects, and revision that of the review");
         }
         return switch (store.read()) {
-            case ReadResult.Unknown(String problem) -> StoreCommands.unreachable(problem);
+            case ReadResult.Unknown(String problem) -> DcsCommands.unreachable(problem);
             case ReadResult.Seen(ClusterView view) -> edit(request, body, view);
         };
     }
 
     private static ConfigDocument strictly(String json) {
-        return ConfigDocument.of(Json.parseWithUniqueKeys(json, Bodies.VALUES_MAX));
+        return ConfigDocument.of(Json.parseWithUniqueKeys(json, RequestBodies.VALUES_MAX));
     }
 
     private Response edit(Request request, ConfigDocument body, ClusterView view)
@@ -105,7 +105,7 @@ record ConfigEditEndpoint(
         List<String> conflicts = new ArrayList<>();
         ConfigDocument after =
                 ConfigMerge.of(body.section("before"), body.section("after"), before, conflicts);
-        boolean dryRun = request.isAsked(ConfigEndpoint.DRY_RUN);
+        boolean dryRun = request.hasFlag(ConfigEndpoint.DRY_RUN);
         if (!dryRun
                 && !(conflicts.isEmpty()
                         && current.revision().value().equals(body.at("revision")))) {
@@ -117,7 +117,7 @@ record ConfigEditEndpoint(
         ConfigPlan plan = new ConfigPlan(view, before, after, List.of(), List.of(), List.of());
         if (conflicts.isEmpty() && !after.equals(before) && plan.refusal() == null) {
             String candidate = Json.compact(after.root());
-            Response own = ownCheck.answer(request.with(new Request.Read.Complete(candidate)));
+            Response own = ownCheck.handle(request.with(new Request.Read.Complete(candidate)));
             if (own.status() != 200 && own.status() != 501) {
                 return own;
             }
@@ -168,7 +168,7 @@ record ConfigEditEndpoint(
                                                 "/config-check",
                                                 candidate,
                                                 TrialResult.TIMEOUT),
-                        () -> new Reply.Silent("the request was cancelled"));
+                        () -> new Reply.NoMemberResponse("the request was cancelled"));
         return IntStream.range(0, members.size())
                 .mapToObj(i -> result(members.get(i), replies.get(i)))
                 .toList();
@@ -176,7 +176,7 @@ record ConfigEditEndpoint(
 
     private static TrialResult result(MemberStatus member, Reply reply) {
         return switch (reply) {
-            case Reply.Silent(String problem) -> TrialResult.of(member, 0, "", problem);
+            case Reply.NoMemberResponse(String problem) -> TrialResult.of(member, 0, "", problem);
             case Reply.Answered(int status, _, String text) ->
                     TrialResult.of(member, status, text, text);
         };

@@ -16,7 +16,7 @@ import io.tamada.ha.model.Revision;
 import io.tamada.ha.model.Versioned;
 import io.tamada.operations.config.ConfigPlan;
 import io.tamada.operations.config.EmptyConfig;
-import io.tamada.operations.config.Refusals;
+import io.tamada.operations.config.ConfigRefusalText;
 import io.tamada.operations.plan.internal.Plan;
 import io.tamada.operations.protocol.ErrorCode;
 import io.tamada.rest.http.Request;
@@ -40,15 +40,15 @@ public final class ConfigEndpoint {
     private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(1);
 
     /// Each conflict means that another change has been stored.
-    private static final int PATCHES_MAX = Admission.COMMANDS_MAX;
+    private static final int PATCHES_MAX = RequestLimiter.COMMANDS_MAX;
 
     private final HaNode node;
-    private final StoreCommands store;
+    private final DcsCommands store;
 
     /// A change holds several copies of the configuration, which can have megabytes.
     private final ReentrantLock changing = new ReentrantLock(true);
 
-    ConfigEndpoint(HaNode node, StoreCommands store) {
+    ConfigEndpoint(HaNode node, DcsCommands store) {
         this.node = node;
         this.store = store;
     }
@@ -74,10 +74,10 @@ public final class ConfigEndpoint {
     /// Applies a deep merge in which null deletes a key. After a concurrent change, it is applied
     /// to the new configuration.
     Response patch(Request request) throws InterruptedException {
-        return switch (Bodies.required(request)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var patch) ->
-                    inTurn(request, _ -> patch(request, ConfigDocument.of(patch)));
+        return switch (RequestBodies.required(request)) {
+            case RequestBodies.Body.Bad(Response answer) -> answer;
+            case RequestBodies.Body.Given(var patch) ->
+                    underLock(request, _ -> patch(request, ConfigDocument.of(patch)));
         };
     }
 
@@ -86,7 +86,7 @@ public final class ConfigEndpoint {
             Response answer =
                     switch (store.read()) {
                         case ReadResult.Unknown(String problem) ->
-                                StoreCommands.unreachable(problem);
+                                DcsCommands.unreachable(problem);
                         case ReadResult.Seen(ClusterView view) -> patch(request, view, patch);
                     };
             if (attempt == PATCHES_MAX || !ErrorCode.CONFLICT.text().equals(answer.code())) {
@@ -145,33 +145,33 @@ public final class ConfigEndpoint {
                     awaitVisible(patched, revision, includes);
             case WriteResult.Refused(String reason) ->
                     store.refused("configuration", current, ClusterView::config, reason);
-            case WriteResult.Unknown(String problem) -> StoreCommands.uncertain(problem);
+            case WriteResult.Unknown(String problem) -> DcsCommands.uncertain(problem);
         };
     }
 
     /// Replaces the whole configuration unconditionally.
     Response put(Request request) throws InterruptedException {
-        return switch (Bodies.required(request)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var body) ->
-                    inTurn(request, _ -> put(request, ConfigDocument.of(body)));
+        return switch (RequestBodies.required(request)) {
+            case RequestBodies.Body.Bad(Response answer) -> answer;
+            case RequestBodies.Body.Given(var body) ->
+                    underLock(request, _ -> put(request, ConfigDocument.of(body)));
         };
     }
 
     private Response put(Request request, ConfigDocument given) throws InterruptedException {
         return switch (store.read()) {
-            case ReadResult.Unknown(String problem) -> StoreCommands.unreachable(problem);
+            case ReadResult.Unknown(String problem) -> DcsCommands.unreachable(problem);
             case ReadResult.Seen(ClusterView view) -> replace(request, view, given);
         };
     }
 
-    private Response inTurn(Request request, Endpoint change) throws InterruptedException {
+    private Response underLock(Request request, Endpoint change) throws InterruptedException {
         Duration wait = node.status().settings().timings().retryTimeout();
         if (!changing.tryLock(wait.toNanos(), TimeUnit.NANOSECONDS)) {
             return Response.busy();
         }
         try {
-            return change.answer(request);
+            return change.handle(request);
         } finally {
             changing.unlock();
         }
@@ -182,7 +182,7 @@ public final class ConfigEndpoint {
     private static @Nullable Response precheck(
             Request request, ClusterView view, ConfigDocument before, ConfigDocument after) {
         Response refusal = refusal(view, before, after);
-        if (refusal != null || !request.isAsked(DRY_RUN)) {
+        if (refusal != null || !request.hasFlag(DRY_RUN)) {
             return refusal;
         }
         Map<String, Object> result = new LinkedHashMap<>();
@@ -207,7 +207,7 @@ public final class ConfigEndpoint {
                 : Response.error(
                         400,
                         ErrorCode.INVALID_CONFIG,
-                        "Invalid configuration; nothing was changed. " + Refusals.of(mistakes));
+                        "Invalid configuration; nothing was changed. " + ConfigRefusalText.of(mistakes));
     }
 
     private static List<String> added(List<String> before, List<String> after) {
@@ -222,7 +222,7 @@ public final class ConfigEndpoint {
         if (objection != null) {
             return Response.error(400, ErrorCode.INVALID_CONFIG, objection);
         }
-        ConfigDocument wanted = ReplicationChoice.kept(before, given);
+        ConfigDocument wanted = ReplicationChoice.withCurrentMode(before, given);
         Response precheck = precheck(request, view, before, wanted);
         if (precheck != null) {
             return precheck;
@@ -243,7 +243,7 @@ public final class ConfigEndpoint {
                             502,
                             ErrorCode.DCS_REJECTED,
                             "The DCS rejected the configuration: " + reason);
-            case WriteResult.Unknown(String problem) -> StoreCommands.uncertain(problem);
+            case WriteResult.Unknown(String problem) -> DcsCommands.uncertain(problem);
         };
     }
 

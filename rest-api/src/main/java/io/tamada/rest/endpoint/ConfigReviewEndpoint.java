@@ -23,42 +23,42 @@ record ConfigReviewEndpoint(HostProgram program) {
 
     private record HistoryEntry(List<String> changes, String time) {}
 
-    static Operation checkOperation() {
-        return Operation.of(
+    static OpenApiOperation checkOperation() {
+        return OpenApiOperation.of(
                         "Tries a dynamic configuration with this member's PostgreSQL, without changing anything.")
                 .body("The complete configuration.")
-                .answers(
+                .responses(
                         200,
                         "The lists `problems` and `notes` (the same on all members), `rejected`, `already_rejected` and `warnings`, the changed settings that are `overridden` by its local configuration, the parameters that need a `restart`, and the `restart_order`.")
-                .answers(400, "The body is not a JSON object.")
-                .answers(501, NO_SERVICE)
-                .answers(503, "Another check is running.");
+                .responses(400, "The body is not a JSON object.")
+                .responses(501, NO_SERVICE)
+                .responses(503, "Another check is running.");
     }
 
-    static Operation historyOperation() {
-        return Operation.of(
+    static OpenApiOperation historyOperation() {
+        return OpenApiOperation.of(
                         "Returns the last changes of the dynamic configuration that this member has seen.")
-                .answers(
+                .responses(
                         200,
                         "A list of `time` and `changes`, newest first. Only a caller who may change the configuration gets the values, with recognized secrets masked.")
-                .answers(501, NO_SERVICE);
+                .responses(501, NO_SERVICE);
     }
 
-    static Operation previousOperation() {
-        return Operation.of("Returns an earlier dynamic configuration, without changing anything.")
+    static OpenApiOperation previousOperation() {
+        return OpenApiOperation.of("Returns an earlier dynamic configuration, without changing anything.")
                 .body(
                         "`config`, the current configuration, and optionally `steps`, the number of changes to go back (default 1). With `masked: true`, a secret that has changed since is returned as `******`, and you must fill it in.")
-                .answers(200, "The configuration, with the current value of `pause`.")
-                .answers(400, "A field is missing or invalid.")
-                .answers(404, "This member does not remember it.")
-                .answers(409, "It had a secret that has changed since, and `masked` is not set.");
+                .responses(200, "The configuration, with the current value of `pause`.")
+                .responses(400, "A field is missing or invalid.")
+                .responses(404, "This member does not remember it.")
+                .responses(409, "It had a secret that has changed since, and `masked` is not set.");
     }
 
     Response check(Request request) throws InterruptedException {
         ConfigService service = program.configService().orElse(null);
-        return switch (Bodies.optional(request)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var body) ->
+        return switch (RequestBodies.optional(request)) {
+            case RequestBodies.Body.Bad(Response answer) -> answer;
+            case RequestBodies.Body.Given(var body) ->
                     service == null
                             ? Response.text(501, NO_SERVICE)
                             : Response.json(200, document(service.check(ConfigDocument.of(body))));
@@ -74,7 +74,7 @@ record ConfigReviewEndpoint(HostProgram program) {
 
     static List<String> order(PendingRestart restart) {
         List<String> order = new ArrayList<>();
-        if (restart.beginsWithStandbys()) {
+        if (restart.needsStandbysFirst()) {
             order.add("standbys");
         }
         if (restart.isPending()) {
@@ -109,9 +109,9 @@ record ConfigReviewEndpoint(HostProgram program) {
     }
 
     Response previous(Request request) {
-        return switch (Bodies.required(request)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var fields) -> {
+        return switch (RequestBodies.required(request)) {
+            case RequestBodies.Body.Bad(Response answer) -> answer;
+            case RequestBodies.Body.Given(var fields) -> {
                 ConfigDocument body = ConfigDocument.of(fields);
                 Object given = body.at("steps");
                 long steps = given == null ? 1 : given instanceof Long number ? number : 0;
@@ -134,10 +134,10 @@ record ConfigReviewEndpoint(HostProgram program) {
 
     /// Returns the earlier configuration, or an error if it has masked secrets and the request does not allow them. A client that does not expect a mask would store it in place of the secret.
     private static Response unlessIncomplete(ConfigDocument previous, ConfigDocument request) {
-        List<ConfigSecrets.Place> missing =
+        List<ConfigSecrets.SecretLocation> missing =
                 ConfigSecrets.missing(previous, request.section("config"));
         return missing.isEmpty() || Boolean.TRUE.equals(request.at("masked"))
                 ? Response.json(200, previous.root())
-                : Response.error(409, ErrorCode.INVALID_STATE, ConfigSecrets.notKept(missing));
+                : Response.error(409, ErrorCode.INVALID_STATE, ConfigSecrets.missingSecretsMessage(missing));
     }
 }

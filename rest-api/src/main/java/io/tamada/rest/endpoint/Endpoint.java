@@ -8,5 +8,5 @@ import io.tamada.rest.http.Response;
 public interface Endpoint {
 
     /// Blocks for as long as the command takes. Throws only when the server stops.
-    Response answer(Request request) throws InterruptedException;
+    Response handle(Request request) throws InterruptedException;
 }

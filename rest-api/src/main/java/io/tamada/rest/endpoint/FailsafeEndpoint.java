@@ -47,9 +47,9 @@ final class FailsafeEndpoint {
 
     /// Handles a primary's request for consent to keep running.
     Response post(Request request) {
-        return switch (Bodies.required(request)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var body) -> {
+        return switch (RequestBodies.required(request)) {
+            case RequestBodies.Body.Bad(Response answer) -> answer;
+            case RequestBodies.Body.Given(var body) -> {
                 FailsafePing ping = ping(body);
                 yield ping == null
                         ? Response.text(
@@ -64,9 +64,9 @@ final class FailsafeEndpoint {
 
     /// Handles a candidate's vote request.
     Response put(Request request) {
-        return switch (Bodies.required(request)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var body) -> {
+        return switch (RequestBodies.required(request)) {
+            case RequestBodies.Body.Bad(Response answer) -> answer;
+            case RequestBodies.Body.Given(var body) -> {
                 MemberName name = name(body);
                 Duration lasts = seconds(body.get("ttl"));
                 yield name == null || lasts == null

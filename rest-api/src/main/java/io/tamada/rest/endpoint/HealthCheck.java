@@ -42,17 +42,17 @@ public enum HealthCheck {
     }
 
     /// Returns the documentation of this check.
-    Operation operation() {
-        Operation operation =
+    OpenApiOperation operation() {
+        OpenApiOperation operation =
                 switch (this) {
                     case PRIMARY ->
-                            Operation.of(
+                            OpenApiOperation.of(
                                     "Checks that the member holds the leader lease and accepts writes.");
                     case LEADER ->
-                            Operation.of(
+                            OpenApiOperation.of(
                                     "Checks that the member holds the leader lease, in a primary or standby cluster.");
                     case STANDBY_LEADER ->
-                            Operation.of(
+                            OpenApiOperation.of(
                                     "Checks that the member is the leader of a standby cluster.");
                     case REPLICA ->
                             replica(
@@ -68,23 +68,23 @@ public enum HealthCheck {
                     case READ_ONLY_QUORUM ->
                             replica("Checks that the member is a quorum standby or the leader.");
                     case HEALTH ->
-                            Operation.of("Checks that PostgreSQL is running and responding.");
+                            OpenApiOperation.of("Checks that PostgreSQL is running and responding.");
                 };
-        Operation tagged =
+        OpenApiOperation tagged =
                 honoursTags()
                         ? operation.query("tag_NAME", "Requires the tag NAME to have this value.")
                         : operation;
         return tagged.query(
                         ReadEndpoints.FRESH,
                         "Probes PostgreSQL first, so that `Tamada-Lsn` is current. Waits up to 1.5 s.")
-                .answers(
+                .responses(
                         200,
                         "The check passed. The body is the status document, and the `Tamada-Lsn` header has the WAL position.")
-                .answers(503, "The check failed. The body is the status document.");
+                .responses(503, "The check failed. The body is the status document.");
     }
 
-    private static Operation replica(String meaning) {
-        return Operation.of(meaning)
+    private static OpenApiOperation replica(String meaning) {
+        return OpenApiOperation.of(meaning)
                 .query("lag", "Maximum replication lag, in bytes or with a unit.")
                 .query(
                         "replication_state",

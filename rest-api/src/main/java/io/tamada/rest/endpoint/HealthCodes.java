@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// effects.
 final class HealthCodes {
 
-    static final int YES = 200;
-    static final int NO = 503;
+    static final int PASS = 200;
+    static final int FAIL = 503;
 
     private static final String TAG_PREFIX = "tag_";
 
@@ -28,12 +28,12 @@ final class HealthCodes {
     /// @param now the current time on the clock that the status uses
     static int code(HealthCheck check, Map<String, String> query, HaStatus status, long now) {
         boolean yes =
-                holds(check, query, status, now)
+                passes(check, query, status, now)
                         && (!check.honoursTags() || tagsMatch(query, status));
-        return yes ? YES : NO;
+        return yes ? PASS : FAIL;
     }
 
-    private static boolean holds(
+    private static boolean passes(
             HealthCheck check, Map<String, String> query, HaStatus status, long now) {
         return switch (check) {
             case PRIMARY -> isPrimary(status, now);
@@ -64,18 +64,18 @@ final class HealthCodes {
     }
 
     /// Whether a health check must use the PostgreSQL role instead of the leader lease. That is the case while the cluster is paused and the DCS is unreachable, because the lease is then not renewed. The lease can expire shortly before the view that names its holder becomes stale.
-    private static boolean judgedByRole(HaStatus status, long now) {
+    private static boolean isDecidedByRole(HaStatus status, long now) {
         return status.settings().paused()
-                && (!status.isViewFreshAt(now) || (!status.isLeaderAt(now) && isNamed(status)));
+                && (!status.isViewFreshAt(now) || (!status.isLeaderAt(now) && isNamedInLeaderKey(status)));
     }
 
-    private static boolean isNamed(HaStatus status) {
+    private static boolean isNamedInLeaderKey(HaStatus status) {
         ClusterView view = status.view();
         return view != null && view.leader().isHeldBy(status.member().name());
     }
 
     static boolean isLeader(HaStatus status, long now) {
-        return judgedByRole(status, now)
+        return isDecidedByRole(status, now)
                 ? StatusFacts.hasRole(status, MemberRole.PRIMARY)
                         || StatusFacts.hasRole(status, MemberRole.STANDBY_LEADER)
                 : status.isLeaderAt(now);
@@ -85,7 +85,7 @@ final class HealthCodes {
     /// crashed, is restarting, or is not promoted yet. A primary whose probe only timed out still
     /// passes.
     static boolean isPrimary(HaStatus status, long now) {
-        if (judgedByRole(status, now)) {
+        if (isDecidedByRole(status, now)) {
             return StatusFacts.hasRole(status, MemberRole.PRIMARY) && status.postgres().isUp();
         }
         return status.isLeaderAt(now)
@@ -103,7 +103,7 @@ final class HealthCodes {
     }
 
     static boolean isStandbyLeader(HaStatus status, long now) {
-        if (judgedByRole(status, now)) {
+        if (isDecidedByRole(status, now)) {
             return StatusFacts.hasRole(status, MemberRole.STANDBY_LEADER);
         }
         return status.isLeaderAt(now)
@@ -113,11 +113,11 @@ final class HealthCodes {
     }
 
     private static boolean isPrimaryOrStandbyLeader(HaStatus status, long now) {
-        return isPrimary(status, now) || (isStandbyLeader(status, now) && !isWithheld(status));
+        return isPrimary(status, now) || (isStandbyLeader(status, now) && !isUnfitForReads(status));
     }
 
     /// Whether the agent itself has set `noloadbalance`, because the server is unfit for reads.
-    private static boolean isWithheld(HaStatus status) {
+    private static boolean isUnfitForReads(HaStatus status) {
         return status.tags().noLoadBalance() && !status.member().tags().noLoadBalance();
     }
 
@@ -170,7 +170,7 @@ final class HealthCodes {
     /// Returns true if the snapshot is recent enough to trust. A hung HA loop would otherwise
     /// report "running" forever.
     private static boolean isLoopRunning(HaStatus status, long now) {
-        return status.nextTurnNanos() + 2 * status.settings().timings().ttl().toNanos() - now > 0;
+        return status.nextCycleNanos() + 2 * status.settings().timings().ttl().toNanos() - now > 0;
     }
 
     private static boolean isLagging(
@@ -202,34 +202,34 @@ final class HealthCodes {
     /// Passes if the HA loop is running or the cluster is paused.
     static int liveness(HaStatus status, long now) {
         if (status.settings().paused()) {
-            return YES;
+            return PASS;
         }
         long ttl = status.settings().timings().ttl().toNanos();
         boolean runningPrimary =
                 StatusFacts.hasRole(status, MemberRole.PRIMARY)
                         && status.state() == PostgresState.RUNNING;
-        return status.nextTurnNanos() + (runningPrimary ? ttl : 2 * ttl) - now > 0 ? YES : NO;
+        return status.nextCycleNanos() + (runningPrimary ? ttl : 2 * ttl) - now > 0 ? PASS : FAIL;
     }
 
     /// Passes for the leader, and for a streaming replica within the lag limit.
     static int readiness(Map<String, String> query, HaStatus status, long now) {
         if (status.isLeaderAt(now)) {
-            return YES;
+            return PASS;
         }
         if (!(status.postgres() instanceof LocalPostgres.Standby standby)
                 || !acceptsQueries(status)
-                || isWithheld(status)
+                || isUnfitForReads(status)
                 || !standby.isStreaming()) {
-            return NO;
+            return FAIL;
         }
         Lsn known = StatusFacts.clusterPosition(status, now);
         if (!status.isViewFreshAt(now) && known.isZero()) {
-            return status.failsafeActive() ? YES : NO;
+            return status.failsafeActive() ? PASS : FAIL;
         }
         Lsn here = "write".equals(query.get("mode")) ? standby.received() : standby.replayed();
         String limit = query.get("lag");
         long fallback = status.settings().maximumLagOnFailover();
         long allowed = limit == null ? fallback : Values.bytes(limit).orElse(fallback);
-        return known.minus(here) <= allowed ? YES : NO;
+        return known.minus(here) <= allowed ? PASS : FAIL;
     }
 }

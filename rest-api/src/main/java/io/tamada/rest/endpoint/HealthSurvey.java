@@ -14,7 +14,7 @@ import io.tamada.ha.time.Deadline;
 import io.tamada.operations.health.Claim;
 import io.tamada.operations.health.FailoverTime;
 import io.tamada.operations.health.HealthFacts;
-import io.tamada.operations.plan.internal.Survey;
+import io.tamada.operations.plan.internal.MemberSurvey;
 import io.tamada.rest.MemberRelay;
 import java.time.Duration;
 import java.util.List;
@@ -103,12 +103,12 @@ final class HealthSurvey {
                 || (newest.isDone() && age(newest.resultNow()) >= VALID_NANOS)) {
             last = hasView == newestHasView ? last : null;
             newestHasView = hasView;
-            newest = CompletableFuture.supplyAsync(this::judge, threads);
+            newest = CompletableFuture.supplyAsync(this::evaluate, threads);
         }
         return newest;
     }
 
-    private Result judge() {
+    private Result evaluate() {
         HealthFacts facts = facts(node.status());
         StoreServers.Listing voters = facts.dcsReachable() ? voters() : null;
         ClusterHealth health = ClusterHealth.of(facts, voters);
@@ -161,7 +161,7 @@ final class HealthSurvey {
                 view,
                 settings,
                 status.storeReachable(),
-                Survey.of(view, asked, members -> ask(members, HealthFacts.FRESH, PROBE_TIMEOUT)));
+                MemberSurvey.of(view, asked, members -> ask(members, HealthFacts.FRESH_STATUS_PATH, PROBE_TIMEOUT)));
     }
 
     private List<MemberReport> ask(List<MemberStatus> members, String path, Duration timeout) {
@@ -175,13 +175,13 @@ final class HealthSurvey {
             throws InterruptedException {
         if (all.isSelf(member)) {
             return own.apply(
-                    path.equals(HealthFacts.FRESH)
+                    path.equals(HealthFacts.FRESH_STATUS_PATH)
                             ? node.freshStatus(PEER_TIMEOUT)
                             : node.status());
         }
         return switch (all.send(member, "GET", "/" + path, null, timeout)) {
             case MemberRelay.Reply.Answered(_, _, String text) -> MemberReport.parse(text);
-            case MemberRelay.Reply.Silent(String problem) -> MemberReport.unreachable(problem);
+            case MemberRelay.Reply.NoMemberResponse(String problem) -> MemberReport.unreachable(problem);
         };
     }
 }

@@ -30,13 +30,13 @@ record LeaderChangesEndpoint(HaNode node) {
     private static final int CHANGES_MAX = 20;
     private static final int STEPS_MAX = 40;
 
-    static Operation operation() {
-        return Operation.of(
+    static OpenApiOperation operation() {
+        return OpenApiOperation.of(
                         "Asks all members for their journals, and explains the last 20 changes of the leader as `tamadactl why` does.")
-                .answers(
+                .responses(
                         200,
                         "The `changes`, newest first, each with `from`, `to`, `at`, `kind`, `reason`, `timeline_switch` and `steps`. What is unknown is null, or the kind `unknown`. The other kinds are `switchover`, `handover`, `failover`, `restart`, `promotion`, and `abandoned` for a request that the member `from` has given up. `unavailable` names the members that did not return their journal.")
-                .answers(503, ReadEndpoints.UNINFORMED);
+                .responses(503, ReadEndpoints.NO_VIEW_DESCRIPTION);
     }
 
     Response get(Request request) {

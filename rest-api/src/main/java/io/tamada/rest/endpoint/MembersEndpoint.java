@@ -44,7 +44,7 @@ final class MembersEndpoint {
 
         HaStatus status = node.status();
         if (parts.get(1).equals(status.member().name().value())) {
-            return here.answer(request);
+            return here.handle(request);
         }
         Peer peer = peer(status.view(), parts.get(1));
         if (peer == null) {
@@ -80,7 +80,7 @@ final class MembersEndpoint {
                 case Request.Read.TooLong() -> {
                     return Response.text(413, "The request body is too large");
                 }
-                case Request.Read.NoRoom() -> {
+                case Request.Read.NoMemory() -> {
                     return Response.busy();
                 }
                 case Request.Read.Broken(String problem) -> {
@@ -91,8 +91,8 @@ final class MembersEndpoint {
         Deadline by = Deadline.after(node.time(), reads ? READ_TIMEOUT : operator.timeout(null));
         return switch (relay.forward(peer, method, action + query(request), body, by)) {
             case MemberRelay.Reply.Answered(int status, String type, String text) ->
-                    Response.text(status, text).as(type);
-            case MemberRelay.Reply.Silent(String problem) ->
+                    Response.text(status, text).withContentType(type);
+            case MemberRelay.Reply.NoMemberResponse(String problem) ->
                     Response.text(504, peer.name() + " did not respond: " + problem);
         };
     }
@@ -102,7 +102,7 @@ final class MembersEndpoint {
         String query =
                 Stream.concat(request.query().keySet().stream(), request.flags().stream())
                         .filter(name ->
-                                !name.equals(Operations.ASYNC) && !name.equals(PlanEndpoint.BASIS))
+                                !name.equals(AsyncOperations.ASYNC) && !name.equals(PlanEndpoint.BASIS))
                         .distinct()
                         .map(name ->
                                 encoded(name)

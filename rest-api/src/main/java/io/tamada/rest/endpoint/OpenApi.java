@@ -1,6 +1,6 @@
 package io.tamada.rest.endpoint;
 
-import io.tamada.rest.auth.Authorization.Guard;
+import io.tamada.rest.auth.Authorization.AccessLevel;
 import io.tamada.rest.internal.ProductVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,7 +39,7 @@ final class OpenApi {
     }
 
     private static Map<String, Object> operation(Routes.Described route) {
-        Operation operation = route.operation();
+        OpenApiOperation operation = route.operation();
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("summary", operation.summary());
         List<Map<String, Object>> parameters = new ArrayList<>();
@@ -53,12 +53,12 @@ final class OpenApi {
         operation
                 .parameters()
                 .forEach(p -> parameters.add(parameter("query", p.name(), p.meaning(), false)));
-        boolean command = route.guard() != Guard.FAILSAFE && !route.method().equals("GET");
+        boolean command = route.guard() != AccessLevel.FAILSAFE && !route.method().equals("GET");
         if (command) {
             parameters.add(
                     parameter(
                             "query",
-                            Operations.ASYNC,
+                            AsyncOperations.ASYNC,
                             "If `true`, returns 202 as soon as the command starts. See /operations/{id}.",
                             false));
         }
@@ -79,13 +79,13 @@ final class OpenApi {
         }
         Map<String, Object> responses = new LinkedHashMap<>();
         operation
-                .answers()
+                .responses()
                 .forEach((status, text) ->
                         responses.put(status.toString(), Map.of("description", text)));
         if (command) {
             responses.putIfAbsent("202", Map.of("description", "The command has started."));
         }
-        if (route.guard() != Guard.OPEN) {
+        if (route.guard() != AccessLevel.OPEN) {
             responses.putIfAbsent("401", Map.of("description", "Authentication is required."));
             responses.putIfAbsent(
                     "403",

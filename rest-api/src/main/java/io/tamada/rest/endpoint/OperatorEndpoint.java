@@ -34,11 +34,11 @@ final class OperatorEndpoint {
     private static final Duration CONFIGURATION_WAIT = Duration.ofSeconds(30);
 
     private final HaNode node;
-    private final StoreCommands store;
+    private final DcsCommands store;
 
-    private final Operations operations;
+    private final AsyncOperations operations;
 
-    OperatorEndpoint(HaNode node, StoreCommands store, Operations operations) {
+    OperatorEndpoint(HaNode node, DcsCommands store, AsyncOperations operations) {
         this.node = node;
         this.store = store;
 
@@ -46,9 +46,9 @@ final class OperatorEndpoint {
     }
 
     Response restart(Request request) throws InterruptedException {
-        return switch (Bodies.optional(request)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var body) -> restart(body);
+        return switch (RequestBodies.optional(request)) {
+            case RequestBodies.Body.Bad(Response answer) -> answer;
+            case RequestBodies.Body.Given(var body) -> restart(body);
         };
     }
 
@@ -64,7 +64,7 @@ final class OperatorEndpoint {
                     Response.error(status, ErrorCode.INVALID_REQUEST, text);
             case RestartRequests.Parsed.Now(var filter) -> restartNow(filter);
             case RestartRequests.Parsed.Later(var filter, var at) ->
-                    asked(
+                    submit(
                             new OperatorRequest.ScheduleRestart(filter, at),
                             Response.text(202, "Restart scheduled"),
                             "restart",
@@ -73,7 +73,7 @@ final class OperatorEndpoint {
     }
 
     private Response restartNow(RestartFilter filter) throws InterruptedException {
-        if (filter.onlyPending() && !store.awaitCurrent(this::showsPending, CONFIGURATION_WAIT)) {
+        if (filter.onlyPending() && !store.awaitCurrent(this::canCheckRestartConditions, CONFIGURATION_WAIT)) {
             return Response.error(
                     503,
                     ErrorCode.NOT_READY,
@@ -81,7 +81,7 @@ final class OperatorEndpoint {
                             + CONFIGURATION_WAIT.toSeconds()
                             + " seconds");
         }
-        return asked(
+        return submit(
                 new OperatorRequest.Restart(filter),
                 Response.text(200, "restarted successfully"),
                 "restart",
@@ -89,7 +89,7 @@ final class OperatorEndpoint {
     }
 
     /// Whether the conditions of a restart can be checked now: the configuration is applied, or PostgreSQL is busy or not running, in which case the engine refuses a conditional restart anyway.
-    private boolean showsPending(HaStatus status) {
+    private boolean canCheckRestartConditions(HaStatus status) {
         return status.task() != null
                 || status.postgres().running() == null
                 || node.hasApplied(status);
@@ -108,7 +108,7 @@ final class OperatorEndpoint {
     }
 
     Response cancelRestart(Request request) throws InterruptedException {
-        return asked(
+        return submit(
                 new OperatorRequest.CancelScheduledRestart(),
                 Response.text(200, "scheduled restart deleted"),
                 "restart",
@@ -116,9 +116,9 @@ final class OperatorEndpoint {
     }
 
     Response reinitialize(Request request) throws InterruptedException {
-        return switch (Bodies.optional(request)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var body) -> {
+        return switch (RequestBodies.optional(request)) {
+            case RequestBodies.Body.Bad(Response answer) -> answer;
+            case RequestBodies.Body.Given(var body) -> {
                 Optional<Boolean> force = flag(body, "force");
                 Optional<Boolean> fromLeader =
                         flag(body, body.containsKey("from_leader") ? "from_leader" : "from-leader");
@@ -135,12 +135,12 @@ final class OperatorEndpoint {
             throws InterruptedException {
         CompletableFuture<Outcome> end = new CompletableFuture<>();
         Response answer =
-                answered(
+                awaitOutcome(
                         node.request(order, end::complete),
                         Response.text(200, "reinitialize started"),
                         "reinitialize",
                         timeout(Duration.ZERO));
-        return answer.status() == 200 && request.isAsked(TRACK)
+        return answer.status() == 200 && request.hasFlag(TRACK)
                 ? Objects.requireNonNullElse(
                         operations.track(request, end.thenApply(OperatorEndpoint::cloned)), answer)
                 : answer;
@@ -159,12 +159,12 @@ final class OperatorEndpoint {
         return value == null ? Optional.of(false) : Values.bool(value);
     }
 
-    Response asked(OperatorRequest request, Response done, String action, Duration atMost)
+    Response submit(OperatorRequest request, Response done, String action, Duration atMost)
             throws InterruptedException {
-        return answered(node.request(request), done, action, atMost);
+        return awaitOutcome(node.request(request), done, action, atMost);
     }
 
-    private Response answered(
+    private Response awaitOutcome(
             CompletionStage<Outcome> outcome, Response done, String action, Duration atMost)
             throws InterruptedException {
         CompletableFuture<Outcome> answer = outcome.toCompletableFuture();

@@ -128,8 +128,8 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
         }
     }
 
-    static Operation operation() {
-        return Operation.of(
+    static OpenApiOperation operation() {
+        return OpenApiOperation.of(
                         "Asks all members, and returns what an action would do and cost. Changes nothing. To run only what was confirmed, add the same parameters and the plan's `basis` to the query of the command. If the plan has a new effect or is no longer possible, the command then responds with 409.")
                 .query("action", "One of " + ACTIONS + ".")
                 .query(
@@ -138,11 +138,11 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
                 .query("tags", "For `tag`: the body of the command, a JSON object.")
                 .query("candidate", "The member to promote. Default: the best one.")
                 .query("scheduled", "If `true`, plans a switchover or restart for later.")
-                .answers(
+                .responses(
                         200,
                         "Whether the action is `possible`, its `steps`, its `basis`, and its `effects`, each with a `code`, a `severity`, a `message` and `needs_confirmation`. Also the `leader`, `needs_candidate`, `can_schedule`, the planned `candidate`, the `best_candidate` and all `candidates`, best first, each with `name`, `allowed`, `lag_bytes`, `loses_more` and a `summary`.")
-                .answers(400, "The action is unknown, or the member is not named.")
-                .answers(503, ReadEndpoints.UNINFORMED);
+                .responses(400, "The action is unknown, or the member is not named.")
+                .responses(503, ReadEndpoints.NO_VIEW_DESCRIPTION);
     }
 
     Response get(Request request) throws InterruptedException {
@@ -202,7 +202,7 @@ record PlanEndpoint(HaNode node, HealthSurvey survey) {
                 new Query(
                         action,
                         name.isBlank() ? null : MemberName.of(name),
-                        request.isAsked("scheduled"),
+                        request.hasFlag("scheduled"),
                         tags,
                         survey.fresh(view, status.settings(), _ -> true),
                         action == Action.DRAIN ? survey.voters() : null);

@@ -12,9 +12,9 @@ record PoolerEndpoint(HostProgram program) {
     private static final long SECONDS_MAX = 3600;
 
     Response post(Request request) throws InterruptedException {
-        return switch (Bodies.required(request)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var body) -> {
+        return switch (RequestBodies.required(request)) {
+            case RequestBodies.Body.Bad(Response answer) -> answer;
+            case RequestBodies.Body.Given(var body) -> {
                 if ("pause".equals(body.get("action"))
                         && body.get("leader") instanceof String leader
                         && !leader.isBlank()) {

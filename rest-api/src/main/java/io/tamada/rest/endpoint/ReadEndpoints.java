@@ -65,7 +65,7 @@ public final class ReadEndpoints {
     private static final long METRICS_NANOS = 100_000_000;
 
     /// The OpenAPI description of the 503 response from a member that cannot query the others.
-    static final String UNINFORMED = "This member has not read the DCS yet, or is shutting down.";
+    static final String NO_VIEW_DESCRIPTION = "This member has not read the DCS yet, or is shutting down.";
 
     static final Response NO_VIEW =
             Response.text(503, "The DCS has been unreachable since this member started");
@@ -125,7 +125,7 @@ public final class ReadEndpoints {
     /// snapshot.
     private record Rendered(HaStatus status, boolean fresh, Response yes, Response no) {
         Response with(int code) {
-            return code == HealthCodes.YES ? yes : no;
+            return code == HealthCodes.PASS ? yes : no;
         }
     }
 
@@ -139,12 +139,12 @@ public final class ReadEndpoints {
         if (known != null && known.status() == status && known.fresh() == fresh) {
             return known;
         }
-        Response yes = Response.json(HealthCodes.YES, document(status, now));
+        Response yes = Response.json(HealthCodes.PASS, document(status, now));
         Lsn position = StatusFacts.position(status);
         if (!position.isZero()) {
             yes = yes.with(POSITION_HEADER, position.toString());
         }
-        Rendered made = new Rendered(status, fresh, yes, yes.under(HealthCodes.NO));
+        Rendered made = new Rendered(status, fresh, yes, yes.withStatus(HealthCodes.FAIL));
         rendered = made;
         return made;
     }
@@ -153,7 +153,7 @@ public final class ReadEndpoints {
     /// next HA cycle.
     Response health(HealthCheck check, Request request) throws InterruptedException {
         HaStatus status = node.status();
-        if (request.isAsked(FRESH) || HealthCodes.isBehindMinLsn(request.query(), status)) {
+        if (request.hasFlag(FRESH) || HealthCodes.isBehindMinLsn(request.query(), status)) {
             status = probe().orElse(status);
         }
         long now = node.time().nanos();
@@ -163,23 +163,23 @@ public final class ReadEndpoints {
     /// Returns the status document. An election compares the standbys' WAL positions, so a standby reports a current position or none. Patroni members expect that without asking for it.
     Response status(Request request) throws InterruptedException {
         HaStatus status = node.status();
-        if (request.isAsked(RecordDocument.FIELD)) {
+        if (request.hasFlag(RecordDocument.FIELD)) {
             var document = document(status, node.time().nanos());
             document.put(RecordDocument.FIELD, RecordDocument.of(node.clusterRecord()));
-            return Response.json(HealthCodes.YES, document);
+            return Response.json(HealthCodes.PASS, document);
         }
-        if (request.isAsked(FRESH)
+        if (request.hasFlag(FRESH)
                 || (status.postgres() instanceof LocalPostgres.Standby
-                        && !request.isAsked("cached"))) {
+                        && !request.hasFlag("cached"))) {
             Optional<HaStatus> current = probe();
             if (current.isEmpty() && status.postgres() instanceof LocalPostgres.Standby) {
                 var document = document(status, node.time().nanos());
                 document.remove("xlog");
-                return Response.json(HealthCodes.YES, document);
+                return Response.json(HealthCodes.PASS, document);
             }
             status = current.orElse(status);
         }
-        return rendered(status, node.time().nanos()).with(HealthCodes.YES);
+        return rendered(status, node.time().nanos()).with(HealthCodes.PASS);
     }
 
     /// Probes PostgreSQL and returns the new status; empty if too many requests are already waiting for a probe.
@@ -236,13 +236,13 @@ public final class ReadEndpoints {
                                         certificateExpiry(),
                                         journalEntries(),
                                         now))
-                        .as("text/plain; version=0.0.4; charset=utf-8");
+                        .withContentType("text/plain; version=0.0.4; charset=utf-8");
         metrics = new Metrics(status, now, page);
         return page;
     }
 
     /// Wraps an endpoint so that it sees what the other members have published since the last HA cycle.
-    Endpoint current(Endpoint endpoint) {
+    Endpoint withCurrentView(Endpoint endpoint) {
         return request -> {
             if (waiters.tryAcquire()) {
                 try {
@@ -251,14 +251,14 @@ public final class ReadEndpoints {
                     waiters.release();
                 }
             }
-            return endpoint.answer(request);
+            return endpoint.handle(request);
         };
     }
 
     /// Wraps an endpoint that queries other members, so that it responds with 503 while this agent shuts down. The agent cannot reach them then, and must not report that as their failure.
-    Endpoint surveying(Endpoint endpoint) {
+    Endpoint unlessTerminating(Endpoint endpoint) {
         return request -> {
-            Response response = endpoint.answer(request);
+            Response response = endpoint.handle(request);
             return node.isTerminating()
                     ? Response.error(503, ErrorCode.NOT_READY, "This member is shutting down")
                     : response;
@@ -290,7 +290,7 @@ public final class ReadEndpoints {
     Endpoint withAge(Endpoint endpoint) {
         return request -> {
             HaStatus status = node.status();
-            Response response = endpoint.answer(request);
+            Response response = endpoint.handle(request);
             if (status.view() == null) {
                 return response;
             }
@@ -311,7 +311,7 @@ public final class ReadEndpoints {
                     400,
                     "since and until must be a sequence number or a timestamp such as 2026-01-31T12:00:00+00:00");
         }
-        boolean observations = request.isAsked(OBSERVATIONS);
+        boolean observations = request.hasFlag(OBSERVATIONS);
         return Response.json(
                 200,
                 observations
@@ -333,7 +333,7 @@ public final class ReadEndpoints {
     }
 
     /// Sets the certificate that the metrics describe; null for plain HTTP.
-    public void servedWith(@Nullable ServerTls next) {
+    public void setTls(@Nullable ServerTls next) {
         tls = next;
     }
 

@@ -14,25 +14,25 @@ record ReloadEndpoint(HostProgram program) implements Endpoint {
     private static final Duration WAIT_MAX = Duration.ofSeconds(15);
     private static final Response SCHEDULED = Response.text(202, "reload scheduled");
 
-    static Operation operation() {
-        return Operation.of("Reloads the local configuration.")
+    static OpenApiOperation operation() {
+        return OpenApiOperation.of("Reloads the local configuration.")
                 .query(
                         WAIT,
                         "If `true`, waits up to 15 s for the result. Otherwise the status is 202 whatever the result is.")
-                .answers(
+                .responses(
                         200,
                         "The configuration is applied. The body names the changes that need a restart of the agent.")
-                .answers(202, "The reload is scheduled, and its result is not known.")
-                .answers(
+                .responses(202, "The reload is scheduled, and its result is not known.")
+                .responses(
                         400, "The agent has refused the configuration, and keeps the previous one.")
-                .answers(
+                .responses(
                         503,
                         "The agent has the configuration, but PostgreSQL does not run with all of it, or would not restart.");
     }
 
     @Override
-    public Response answer(Request request) {
-        if (!request.isAsked(WAIT)) {
+    public Response handle(Request request) {
+        if (!request.hasFlag(WAIT)) {
             program.reload();
             return SCHEDULED;
         }

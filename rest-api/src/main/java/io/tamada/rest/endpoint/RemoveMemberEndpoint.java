@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 /// Removes a missing member: the leader stops keeping its slots, and all members then drop them.
 record RemoveMemberEndpoint(
         HaNode node,
-        StoreCommands store,
+        DcsCommands store,
         OperatorEndpoint operator,
         HealthSurvey survey,
         TagsEndpoint tags) {
@@ -27,24 +27,24 @@ record RemoveMemberEndpoint(
 
     private static final Duration VIEW_WAIT = Duration.ofMillis(500);
 
-    static Operation operation() {
-        return Operation.of(
+    static OpenApiOperation operation() {
+        return OpenApiOperation.of(
                         "Removes a missing member, whose replication slots are then dropped. Only the leader accepts it. It is the last step of `tamadactl remove-member`.")
                 .body("`member`.")
-                .answers(200, "Removed.")
-                .answers(400, "The body does not name a member.")
-                .answers(404, "No member of this name is missing.")
-                .answers(
+                .responses(200, "Removed.")
+                .responses(400, "The body does not name a member.")
+                .responses(404, "No member of this name is missing.")
+                .responses(
                         409,
                         "The member still has its key or is still needed, or a permanent slot has its name.")
-                .answers(
+                .responses(
                         503, "This member is not the leader or is busy, or the result is unknown.");
     }
 
     Response post(Request request) throws InterruptedException {
-        return switch (Bodies.required(request)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var body) ->
+        return switch (RequestBodies.required(request)) {
+            case RequestBodies.Body.Bad(Response answer) -> answer;
+            case RequestBodies.Body.Given(var body) ->
                     body.get("member") instanceof String name
                                     && !name.isBlank()
                                     && !name.equals(MemberName.RESERVED)
@@ -75,7 +75,7 @@ record RemoveMemberEndpoint(
         Duration timeout = status.settings().timings().retryTimeout();
         Response done = Response.text(200, name + " was removed");
         Response answer =
-                operator.asked(new OperatorRequest.RemoveMember(name), done, PATH, timeout);
+                operator.submit(new OperatorRequest.RemoveMember(name), done, PATH, timeout);
         if (answer.status() != done.status()) {
             return answer;
         }

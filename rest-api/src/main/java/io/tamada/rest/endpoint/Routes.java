@@ -3,7 +3,7 @@ package io.tamada.rest.endpoint;
 import io.tamada.ha.HaNode;
 import io.tamada.ha.port.Mailbox.WakeReason;
 import io.tamada.rest.HostProgram;
-import io.tamada.rest.auth.Authorization.Guard;
+import io.tamada.rest.auth.Authorization.AccessLevel;
 import io.tamada.rest.auth.OwnHost;
 import io.tamada.rest.http.Request;
 import io.tamada.rest.http.Response;
@@ -19,22 +19,22 @@ public final class Routes implements AutoCloseable {
     /// The access level and handler of a method and path.
     ///
     /// @param forOperators the handler for callers who may also change the configuration
-    public record Route(Guard guard, Endpoint endpoint, Endpoint forOperators) {
+    public record Route(AccessLevel accessLevel, Endpoint endpoint, Endpoint forOperators) {
 
-        public Route(Guard guard, Endpoint endpoint) {
+        public Route(AccessLevel guard, Endpoint endpoint) {
             this(guard, endpoint, endpoint);
         }
 
         /// Returns the access level for a request. Reading recorded observations needs the same access as a change, because they contain earlier configurations, which may have secrets that were removed since.
-        public Guard guardOf(Request request) {
-            return guard == Guard.READS_DETAILS && request.isAsked(ReadEndpoints.OBSERVATIONS)
-                    ? Guard.CHANGES_STATE
-                    : guard;
+        public AccessLevel accessLevelFor(Request request) {
+            return accessLevel == AccessLevel.READS_DETAILS && request.hasFlag(ReadEndpoints.OBSERVATIONS)
+                    ? AccessLevel.CHANGES_STATE
+                    : accessLevel;
         }
     }
 
     /// A route with its documentation.
-    public record Described(String method, String path, Guard guard, Operation operation) {}
+    public record Described(String method, String path, AccessLevel guard, OpenApiOperation operation) {}
 
     /// The result of routing a request.
     public sealed interface Match {
@@ -56,7 +56,7 @@ public final class Routes implements AutoCloseable {
     private final Endpoint configCheck;
     private final Trend trend;
     private final AbsentMembers absent;
-    private final Operations operations;
+    private final AsyncOperations operations;
     private final PlanEndpoint plans;
     private final RouteTable table = new RouteTable();
     private final List<Described> described = new ArrayList<>();
@@ -64,21 +64,21 @@ public final class Routes implements AutoCloseable {
     public Routes(HaNode node, HostProgram program) {
         absent = new AbsentMembers(node);
         reads = new ReadEndpoints(node, program, absent);
-        journal = new Turns(1, reads::journal);
+        journal = new LimitedEndpoint(1, reads::journal);
         trend = new Trend(node);
-        operations = new Operations(node.time());
+        operations = new AsyncOperations(node.time());
         plans = new PlanEndpoint(node, reads.survey());
-        StoreCommands store = new StoreCommands(node);
+        DcsCommands store = new DcsCommands(node);
         OperatorEndpoint operator = new OperatorEndpoint(node, store, operations);
         ConfigReviewEndpoint review = new ConfigReviewEndpoint(program);
-        configCheck = new Turns(1, review::check);
+        configCheck = new LimitedEndpoint(1, review::check);
         healthChecks();
         status(new EventsEndpoint(node));
         read(
                 "/leader-changes",
                 LeaderChangesEndpoint.operation(),
-                new Turns(1, reads.surveying(new LeaderChangesEndpoint(node)::get)));
-        read("/plan", PlanEndpoint.operation(), new Turns(3, reads.surveying(plans::get)));
+                new LimitedEndpoint(1, reads.unlessTerminating(new LeaderChangesEndpoint(node)::get)));
+        read("/plan", PlanEndpoint.operation(), new LimitedEndpoint(3, reads.unlessTerminating(plans::get)));
         ConfigEndpoint config = new ConfigEndpoint(node, store);
         configuration(config);
         change(
@@ -92,14 +92,14 @@ public final class Routes implements AutoCloseable {
                 "/config-history",
                 ConfigReviewEndpoint.historyOperation(),
                 new Route(
-                        Guard.READS_DETAILS,
-                        new Turns(1, review::historyWithoutValues),
-                        new Turns(1, review::history)));
+                        AccessLevel.READS_DETAILS,
+                        new LimitedEndpoint(1, review::historyWithoutValues),
+                        new LimitedEndpoint(1, review::history)));
         change(
                 "POST",
                 "/config-previous",
                 ConfigReviewEndpoint.previousOperation(),
-                new Turns(1, review::previous));
+                new LimitedEndpoint(1, review::previous));
         SwitchoverEndpoint switchover = new SwitchoverEndpoint(node, store, reads.survey());
         leadership(switchover);
         TagsEndpoint tags = new TagsEndpoint(node, store, reads.survey(), switchover);
@@ -115,14 +115,14 @@ public final class Routes implements AutoCloseable {
         // Reading the result of a command needs the same access as running it.
         add(
                 "GET",
-                Operations.PATH + "{id}",
-                Guard.CHANGES_STATE,
-                Operation.of(
+                AsyncOperations.PATH + "{id}",
+                AccessLevel.CHANGES_STATE,
+                OpenApiOperation.of(
                                 "Returns the result of a command sent with `async=true` or `track=true`.")
-                        .answers(
+                        .responses(
                                 200,
                                 "An object with `command`, `began`, `status`, `error` and `answer`. The last three are null while the command is running, and `error` is its error code, if it has one.")
-                        .answers(
+                        .responses(
                                 404,
                                 "Unknown operation ID. Only the last 100 operations are kept, until the agent stops."),
                 operations::get);
@@ -132,7 +132,7 @@ public final class Routes implements AutoCloseable {
     private void healthChecks() {
         for (HealthCheck check : HealthCheck.values()) {
             for (String path : check.paths()) {
-                described.add(new Described("GET", "/" + path, Guard.OPEN, check.operation()));
+                described.add(new Described("GET", "/" + path, AccessLevel.OPEN, check.operation()));
             }
         }
     }
@@ -140,7 +140,7 @@ public final class Routes implements AutoCloseable {
     private void status(EventsEndpoint events) {
         read(
                 "/patroni",
-                Operation.of("Returns the member's status. The status code is always 200.")
+                OpenApiOperation.of("Returns the member's status. The status code is always 200.")
                         .query(
                                 "fresh",
                                 "Probes PostgreSQL first; a standby does by default. Waits up to 1.5 s.")
@@ -150,19 +150,19 @@ public final class Routes implements AutoCloseable {
                         .query(
                                 "record",
                                 "Adds the field `record`: what the member has stored about the cluster. Implies `cached`.")
-                        .answers(
+                        .responses(
                                 200,
                                 "The status document; without `xlog` if a standby's current position is unknown."),
                 reads::status);
         open(
                 "/liveness",
-                Operation.of("Checks that the agent's HA loop is running.")
-                        .answers(200, "The HA loop is running, or the cluster is paused.")
-                        .answers(503, "The HA loop is hung. Restart the agent."),
+                OpenApiOperation.of("Checks that the agent's HA loop is running.")
+                        .responses(200, "The HA loop is running, or the cluster is paused.")
+                        .responses(503, "The HA loop is hung. Restart the agent."),
                 reads::liveness);
         open(
                 "/readiness",
-                Operation.of(
+                OpenApiOperation.of(
                                 "Checks that the member is the leader, or a streaming replica within the lag limit.")
                         .query(
                                 "lag",
@@ -170,42 +170,42 @@ public final class Routes implements AutoCloseable {
                         .query(
                                 "mode",
                                 "Position used to measure the lag: `apply` (replayed, the default) or `write` (received).")
-                        .answers(200, "The member is ready.")
-                        .answers(503, "The member is not ready."),
+                        .responses(200, "The member is ready.")
+                        .responses(503, "The member is not ready."),
                 reads::readiness);
         read(
                 "/cluster",
-                Operation.of(
+                OpenApiOperation.of(
                                 "Returns the cluster members, with every change that the DCS has reported to this member. A leader that has not left recovery yet has the role `promoted`.")
-                        .answers(
+                        .responses(
                                 200,
                                 "The cluster state. The `Tamada-Store-Age` header gives its age in seconds.")
-                        .answers(503, "The DCS has been unreachable since the member started."),
-                reads.current(reads.withAge(reads::cluster)));
+                        .responses(503, "The DCS has been unreachable since the member started."),
+                reads.withCurrentView(reads.withAge(reads::cluster)));
         read(
                 "/verdict",
-                Operation.of(
+                OpenApiOperation.of(
                                 "Asks all members and returns the cluster's health: healthy, degraded, unavailable or unknown.")
-                        .answers(
+                        .responses(
                                 200,
                                 "The `state`, its `reasons`, the `missing` members, what a `failover` would do, and its duration in `failover_seconds`.")
-                        .answers(503, "This member is shutting down."),
-                reads.current(reads.withAge(reads.surveying(reads::verdict))));
+                        .responses(503, "This member is shutting down."),
+                reads.withCurrentView(reads.withAge(reads.unlessTerminating(reads::verdict))));
         read(
                 "/history",
-                Operation.of(
+                OpenApiOperation.of(
                                 "Returns the timeline history: the time, reason and new leader of each timeline switch.")
-                        .answers(200, "A list, oldest first.")
-                        .answers(503, "The DCS has been unreachable since the member started."),
+                        .responses(200, "A list, oldest first.")
+                        .responses(503, "The DCS has been unreachable since the member started."),
                 reads.withAge(reads::history));
         read(
                 "/metrics",
-                Operation.of("Returns metrics in the Prometheus text format.")
-                        .answers(200, "The metrics."),
+                OpenApiOperation.of("Returns metrics in the Prometheus text format.")
+                        .responses(200, "The metrics."),
                 reads::metrics);
         read(
                 "/journal",
-                Operation.of("Returns the member's recent decisions and their reasons.")
+                OpenApiOperation.of("Returns the member's recent decisions and their reasons.")
                         .query(
                                 "since",
                                 "Returns only entries after this sequence number or timestamp.")
@@ -213,29 +213,29 @@ public final class Routes implements AutoCloseable {
                                 "until",
                                 "Returns only entries up to and including this sequence number or timestamp.")
                         .query("limit", "Maximum number of entries, up to 1000. Default: 100.")
-                        .answers(
+                        .responses(
                                 200,
                                 "A list, oldest first. The entry `win_race` also has `facts`: the `former_leader` if it is known, and the `cause` if it was a `switchover`, a `manual_failover` or a `shutdown`. For a drop, kill or deletion, the `kind` in `facts` is `action`.")
-                        .answers(400, "A parameter is invalid or out of range."),
+                        .responses(400, "A parameter is invalid or out of range."),
                 journal);
         read(
                 "/live",
-                Operation.of(
+                OpenApiOperation.of(
                                 "Returns the remaining lease time, the running task, the last decision, whether the configuration is applied, and the order of the pending restarts.")
-                        .answers(200, "The current state."),
+                        .responses(200, "The current state."),
                 reads::live);
         read(
                 "/trend",
-                Operation.of("Returns the members' WAL positions over the last hour.")
-                        .answers(200, "One sample every 10 seconds, oldest first."),
-                new Turns(1, _ -> Response.json(200, trend.document())));
+                OpenApiOperation.of("Returns the members' WAL positions over the last hour.")
+                        .responses(200, "One sample every 10 seconds, oldest first."),
+                new LimitedEndpoint(1, _ -> Response.json(200, trend.document())));
         read(
                 "/events",
-                Operation.of("Streams role changes, decisions and member state changes.")
-                        .answers(
+                OpenApiOperation.of("Streams role changes, decisions and member state changes.")
+                        .responses(
                                 200,
                                 "A stream of server-sent events, open until either side disconnects.")
-                        .answers(503, "Too many streams are open."),
+                        .responses(503, "Too many streams are open."),
                 events::open);
     }
 
@@ -243,40 +243,40 @@ public final class Routes implements AutoCloseable {
         add(
                 "GET",
                 "/config",
-                Guard.READS_CONFIG,
-                Operation.of(
+                AccessLevel.READS_CONFIG,
+                OpenApiOperation.of(
                                 "Returns the dynamic configuration. With `restapi.public_config`, it is a protected read.")
-                        .answers(200, "The configuration.")
-                        .answers(502, "The configuration is missing or is not a JSON object."),
-                new Turns(1, reads.withAge(config::get)));
+                        .responses(200, "The configuration.")
+                        .responses(502, "The configuration is missing or is not a JSON object."),
+                new LimitedEndpoint(1, reads.withAge(config::get)));
         change(
                 "PATCH",
                 "/config",
-                Operation.of("Updates part of the dynamic configuration.")
+                OpenApiOperation.of("Updates part of the dynamic configuration.")
                         .body("The keys to change. A null value removes the key.")
-                        .answers(200, "The new configuration.")
+                        .responses(200, "The new configuration.")
                         .query(
                                 ConfigEndpoint.DRY_RUN,
                                 "If `true`, validates the change without applying it, and returns the resulting `config` with `notes`.")
-                        .answers(400, "The body is not a JSON object or contains an invalid value.")
-                        .answers(
+                        .responses(400, "The body is not a JSON object or contains an invalid value.")
+                        .responses(
                                 409,
                                 "Concurrent changes of the configuration have come first too many times.")
-                        .answers(502, "The DCS rejected the write.")
-                        .answers(503, DCS_UNREACHABLE),
+                        .responses(502, "The DCS rejected the write.")
+                        .responses(503, DCS_UNREACHABLE),
                 config::patch);
         change(
                 "PUT",
                 "/config",
-                Operation.of("Replaces the whole dynamic configuration.")
+                OpenApiOperation.of("Replaces the whole dynamic configuration.")
                         .body("The new configuration.")
-                        .answers(200, "The new configuration.")
+                        .responses(200, "The new configuration.")
                         .query(
                                 ConfigEndpoint.DRY_RUN,
                                 "If `true`, validates the change without applying it, and returns the resulting `config` with `notes`.")
-                        .answers(400, "The body is not a JSON object or contains an invalid value.")
-                        .answers(502, "The DCS rejected the write.")
-                        .answers(503, DCS_UNREACHABLE),
+                        .responses(400, "The body is not a JSON object or contains an invalid value.")
+                        .responses(502, "The DCS rejected the write.")
+                        .responses(503, DCS_UNREACHABLE),
                 config::put);
     }
 
@@ -284,42 +284,42 @@ public final class Routes implements AutoCloseable {
         change(
                 "POST",
                 "/switchover",
-                Operation.of("Performs or schedules a switchover.")
+                OpenApiOperation.of("Performs or schedules a switchover.")
                         .body(
                                 "`leader`, and optionally `candidate` or `site`, `scheduled_at` and `max_gap` (seconds).")
-                        .answers(200, "The switchover succeeded. The body names the new leader.")
-                        .answers(202, "Scheduled.")
-                        .answers(400, "The request is invalid.")
-                        .answers(
+                        .responses(200, "The switchover succeeded. The body names the new leader.")
+                        .responses(202, "Scheduled.")
+                        .responses(400, "The request is invalid.")
+                        .responses(
                                 412,
                                 "A switchover is not possible in the current cluster state. The body gives the reason.")
-                        .answers(422, "The timestamp is invalid or in the past.")
-                        .answers(
+                        .responses(422, "The timestamp is invalid or in the past.")
+                        .responses(
                                 503,
                                 "The switchover failed, its result is unknown, or the DCS is unreachable. With `async=true` the member waits up to 15 minutes for the result, and says why it failed."),
                 switchover::switchover);
         change(
                 "DELETE",
                 "/switchover",
-                Operation.of("Cancels a scheduled switchover.")
-                        .answers(200, "Cancelled.")
-                        .answers(404, "No switchover is scheduled.")
-                        .answers(409, "The scheduled switchover was changed concurrently.")
-                        .answers(502, "The DCS rejected the write.")
-                        .answers(503, DCS_UNREACHABLE),
+                OpenApiOperation.of("Cancels a scheduled switchover.")
+                        .responses(200, "Cancelled.")
+                        .responses(404, "No switchover is scheduled.")
+                        .responses(409, "The scheduled switchover was changed concurrently.")
+                        .responses(502, "The DCS rejected the write.")
+                        .responses(503, DCS_UNREACHABLE),
                 switchover::cancel);
         change(
                 "POST",
                 "/failover",
-                Operation.of(
+                OpenApiOperation.of(
                                 "Fails over to the named member. Also works when there is no healthy leader.")
                         .body("`candidate`.")
-                        .answers(200, "The failover succeeded. The body names the new leader.")
-                        .answers(400, "The request is invalid.")
-                        .answers(
+                        .responses(200, "The failover succeeded. The body names the new leader.")
+                        .responses(400, "The request is invalid.")
+                        .responses(
                                 412,
                                 "A failover is not possible in the current cluster state. The body gives the reason.")
-                        .answers(
+                        .responses(
                                 503,
                                 "The failover failed, its result is unknown, or the DCS is unreachable."),
                 switchover::failover);
@@ -329,37 +329,37 @@ public final class Routes implements AutoCloseable {
         change(
                 "POST",
                 "/restart",
-                Operation.of("Restarts PostgreSQL or schedules a restart.")
+                OpenApiOperation.of("Restarts PostgreSQL or schedules a restart.")
                         .body(
                                 "Optional: `timeout`, `schedule`, and the conditions `role`, `postgres_version` and `restart_pending`. The last waits up to 30 s until the member has applied the configuration.")
-                        .answers(200, "Restarted.")
-                        .answers(202, "Scheduled.")
-                        .answers(400, "The body contains an invalid key or value.")
-                        .answers(409, "Another restart is already scheduled.")
-                        .answers(422, "The timestamp is invalid or in the past.")
-                        .answers(
+                        .responses(200, "Restarted.")
+                        .responses(202, "Scheduled.")
+                        .responses(400, "The body contains an invalid key or value.")
+                        .responses(409, "Another restart is already scheduled.")
+                        .responses(422, "The timestamp is invalid or in the past.")
+                        .responses(
                                 503,
                                 "The conditions are not met, another operation is in progress, or the restart failed. The body gives the reason."),
                 operator::restart);
         change(
                 "DELETE",
                 "/restart",
-                Operation.of("Cancels a scheduled restart.")
-                        .answers(200, "Cancelled.")
-                        .answers(404, "No restart is scheduled.")
-                        .answers(503, "This member is shutting down."),
+                OpenApiOperation.of("Cancels a scheduled restart.")
+                        .responses(200, "Cancelled.")
+                        .responses(404, "No restart is scheduled.")
+                        .responses(503, "This member is shutting down."),
                 operator::cancelRestart);
         change(
                 "POST",
                 "/reinitialize",
-                Operation.of("Removes this replica's data directory and clones it again.")
+                OpenApiOperation.of("Removes this replica's data directory and clones it again.")
                         .query(
                                 OperatorEndpoint.TRACK,
                                 "If `true`, the response is an object whose `operation` is an ID on this member. `/operations/{id}` has the result when the clone has ended.")
                         .body("Optional: `force`, `from_leader`.")
-                        .answers(200, "Reinitialization started.")
-                        .answers(400, "The body contains an invalid value.")
-                        .answers(
+                        .responses(200, "Reinitialization started.")
+                        .responses(400, "The body contains an invalid value.")
+                        .responses(
                                 503,
                                 "The cluster has no leader, this member is the leader, another operation is in progress, or a check has found that the clone would fail."),
                 operator::reinitialize);
@@ -368,8 +368,8 @@ public final class Routes implements AutoCloseable {
         change(
                 "POST",
                 "/sigterm",
-                Operation.of("Has no effect. Accepted for Patroni compatibility.")
-                        .answers(202, "Accepted."),
+                OpenApiOperation.of("Has no effect. Accepted for Patroni compatibility.")
+                        .responses(202, "Accepted."),
                 _ -> Response.text(202, "shutdown scheduled"));
     }
 
@@ -377,9 +377,9 @@ public final class Routes implements AutoCloseable {
         change(
                 "POST",
                 "/wakeup",
-                Operation.of(
+                OpenApiOperation.of(
                                 "Starts an HA cycle at once. Sent by a new leader that runs Patroni 5.")
-                        .answers(200, "`OK`."),
+                        .responses(200, "`OK`."),
                 _ -> {
                     node.wake(WakeReason.REQUEST);
                     return Response.text(200, "OK");
@@ -389,96 +389,96 @@ public final class Routes implements AutoCloseable {
     private void upgrade(UpgradeEndpoint upgrade) {
         read(
                 "/upgrade",
-                Operation.of("Returns what a major upgrade has left on this member.")
-                        .answers(
+                OpenApiOperation.of("Returns what a major upgrade has left on this member.")
+                        .responses(
                                 200,
                                 "`way_back` and `way_forward` say whether it can take over with the old or the new version, and `old_data` and `new_data` how far that data has come. `bin_dir` is present while its configuration names other programs than it uses.")
-                        .answers(501, "The member does not support major upgrades."),
-                new Turns(1, upgrade::get));
+                        .responses(501, "The member does not support major upgrades."),
+                new LimitedEndpoint(1, upgrade::get));
         change(
                 "POST",
                 "/upgrade",
-                Operation.of(
+                OpenApiOperation.of(
                                 "Checks whether this member can be upgraded to another major version. Changes nothing.")
                         .body("`bin_dir`, the directory of the new programs.")
-                        .answers(200, "The versions, the sizes and the `findings`.")
-                        .answers(400, "`bin_dir` is missing or is not an absolute path.")
-                        .answers(501, "The member does not support major upgrades."),
+                        .responses(200, "The versions, the sizes and the `findings`.")
+                        .responses(400, "`bin_dir` is missing or is not an absolute path.")
+                        .responses(501, "The member does not support major upgrades."),
                 upgrade::post);
     }
 
     private void peers(FailsafeEndpoint failsafe, HostProgram program) {
         read(
                 "/failsafe",
-                Operation.of(
+                OpenApiOperation.of(
                                 "Returns the members whose consent the primary needs while the DCS is unreachable.")
-                        .answers(200, "The member names and API URLs.")
-                        .answers(502, "Failsafe mode is off."),
+                        .responses(200, "The member names and API URLs.")
+                        .responses(502, "Failsafe mode is off."),
                 reads.withAge(failsafe::get));
         add(
                 "POST",
                 "/failsafe",
-                Guard.FAILSAFE,
-                Operation.of(
+                AccessLevel.FAILSAFE,
+                OpenApiOperation.of(
                                 "Sent by a primary that cannot reach the DCS, to request consent to keep running.")
                         .body(
                                 "`name`, `conn_url`, `api_url` and `slots`. Tamada also sends `ttl` (the number of seconds for which the primary relies on the consent) and `majority`.")
-                        .answers(200, "`Accepted`.")
-                        .answers(400, "A field is missing or invalid.")
-                        .answers(409, "This member recently voted for another member.")
-                        .answers(500, "This member is the leader.")
-                        .answers(502, "Failsafe mode is off."),
+                        .responses(200, "`Accepted`.")
+                        .responses(400, "A field is missing or invalid.")
+                        .responses(409, "This member recently voted for another member.")
+                        .responses(500, "This member is the leader.")
+                        .responses(502, "Failsafe mode is off."),
                 failsafe::post);
         add(
                 "PUT",
                 "/failsafe",
-                Guard.FAILSAFE,
-                Operation.of("Sent by a failover candidate to request this member's vote.")
+                AccessLevel.FAILSAFE,
+                OpenApiOperation.of("Sent by a failover candidate to request this member's vote.")
                         .body(
                                 "`name` and `ttl` (the number of seconds for which the vote is binding).")
-                        .answers(200, "`Accepted`.")
-                        .answers(400, "A field is missing or invalid.")
-                        .answers(
+                        .responses(200, "`Accepted`.")
+                        .responses(400, "A field is missing or invalid.")
+                        .responses(
                                 409,
                                 "This member has given its consent or vote to another member. The body gives the member and the reason.")
-                        .answers(500, "This member is the leader."),
+                        .responses(500, "This member is the leader."),
                 failsafe::put);
         read(
                 OwnHost.PATH,
-                Operation.of(
+                OpenApiOperation.of(
                                 "Sent by a member to find out whether a request came from this member's host.")
                         .query(OwnHost.ADDRESS, "The source address of that request.")
-                        .answers(200, "An object with `own`, which is true or false.")
-                        .answers(400, "The address is missing or invalid."),
-                OwnHost::answer);
+                        .responses(200, "An object with `own`, which is true or false.")
+                        .responses(400, "The address is missing or invalid."),
+                OwnHost::handle);
         change(
                 "POST",
                 "/pooler",
-                Operation.of(
+                OpenApiOperation.of(
                                 "Sent by the leader to pause or resume this member's PgBouncer instances, and to the leader to confirm a pause.")
                         .body(
                                 "`action` (`pause`, `resume` or `confirm`). With `pause`: `leader`, and optionally the `seconds` for which the pause must be able to last.")
-                        .answers(200, "Done, or the member has no PgBouncer.")
-                        .answers(400, "A field is missing or invalid.")
-                        .answers(
+                        .responses(200, "Done, or the member has no PgBouncer.")
+                        .responses(400, "A field is missing or invalid.")
+                        .responses(
                                 409,
                                 "Transactions were still running after `pgbouncer.pause_timeout`.")
-                        .answers(410, "This member no longer wants the pause."),
+                        .responses(410, "This member no longer wants the pause."),
                 new PoolerEndpoint(program)::post);
         for (String path : List.of("/citus", "/mpp")) {
             change(
                     "POST",
                     path,
-                    Guard.GROUP_EVENT,
-                    Operation.of(
+                    AccessLevel.GROUP_EVENT,
+                    OpenApiOperation.of(
                                     "Notifies the Citus coordinator that a worker group is changing its primary.")
                             .body("`type`, `group`, `leader`, `timeout`, `cooldown`.")
-                            .answers(200, "The event was received.")
-                            .answers(400, "The body is not a JSON object."),
+                            .responses(200, "The event was received.")
+                            .responses(400, "The body is not a JSON object."),
                     request ->
-                            switch (Bodies.required(request)) {
-                                case Bodies.Body.Bad(Response answer) -> answer;
-                                case Bodies.Body.Given(var event) -> {
+                            switch (RequestBodies.required(request)) {
+                                case RequestBodies.Body.Bad(Response answer) -> answer;
+                                case RequestBodies.Body.Given(var event) -> {
                                     program.groupEvent(event);
                                     yield Response.text(200, "OK");
                                 }
@@ -511,7 +511,7 @@ public final class Routes implements AutoCloseable {
     private void otherMembers(
             HaNode node, OperatorEndpoint operator, Endpoint removal, HostProgram program) {
         Map<String, Endpoint> reading = Map.of("live", reads::live, "journal", journal);
-        Map<String, Endpoint> ordering =
+        Map<String, Endpoint> commands =
                 Map.of(
                         "restart",
                         operator::restart,
@@ -529,63 +529,63 @@ public final class Routes implements AutoCloseable {
             Endpoint forwarding = members.forwarding(entry.getValue());
             read(
                     "/members/{name}/" + action,
-                    Operation.of("Forwards the request to the named member's `/" + action + "`.")
-                            .answers(200, "The member's response.")
-                            .answers(404, "The member does not exist.")
-                            .answers(504, "The member did not respond."),
-                    action.equals("journal") ? new Turns(3, forwarding) : forwarding);
+                    OpenApiOperation.of("Forwards the request to the named member's `/" + action + "`.")
+                            .responses(200, "The member's response.")
+                            .responses(404, "The member does not exist.")
+                            .responses(504, "The member did not respond."),
+                    action.equals("journal") ? new LimitedEndpoint(3, forwarding) : forwarding);
         }
-        new TreeMap<>(ordering)
+        new TreeMap<>(commands)
                 .forEach((action, here) ->
                         change(
                                 "POST",
                                 "/members/{name}/" + action,
-                                order(action),
+                                forwardedCommandDoc(action),
                                 members.forwarding(here)));
         change(
                 "DELETE",
                 "/members/{name}/restart",
-                order("restart"),
+                forwardedCommandDoc("restart"),
                 members.forwarding(operator::cancelRestart));
     }
 
-    private static Operation order(String action) {
-        return Operation.of("Forwards the request to the named member's `/" + action + "`.")
+    private static OpenApiOperation forwardedCommandDoc(String action) {
+        return OpenApiOperation.of("Forwards the request to the named member's `/" + action + "`.")
                 .body("The same as for the forwarded endpoint.")
-                .answers(200, "The member's response, with its status code.")
-                .answers(404, "The member does not exist.")
-                .answers(
+                .responses(200, "The member's response, with its status code.")
+                .responses(404, "The member does not exist.")
+                .responses(
                         504, "The member did not respond. It may still have executed the command.");
     }
 
     private void console() {
         open(
                 "/console",
-                Operation.of("Serves the web console.")
-                        .answers(200, "The page and its files.")
-                        .answers(308, "A redirect to `/console/`.")
-                        .answers(404, "No such file."),
+                OpenApiOperation.of("Serves the web console.")
+                        .responses(200, "The page and its files.")
+                        .responses(308, "A redirect to `/console/`.")
+                        .responses(404, "No such file."),
                 new ConsoleEndpoint()::file);
         open(
                 "/openapi.json",
-                Operation.of("Returns this API description.").answers(200, "An OpenAPI document."),
-                new Turns(1, _ -> Response.json(200, OpenApi.of(described))));
+                OpenApiOperation.of("Returns this API description.").responses(200, "An OpenAPI document."),
+                new LimitedEndpoint(1, _ -> Response.json(200, OpenApi.of(described))));
     }
 
-    private void read(String path, Operation operation, Endpoint endpoint) {
-        add("GET", path, Guard.READS_DETAILS, operation, endpoint);
+    private void read(String path, OpenApiOperation operation, Endpoint endpoint) {
+        add("GET", path, AccessLevel.READS_DETAILS, operation, endpoint);
     }
 
-    private void open(String path, Operation operation, Endpoint endpoint) {
-        add("GET", path, Guard.OPEN, operation, endpoint);
+    private void open(String path, OpenApiOperation operation, Endpoint endpoint) {
+        add("GET", path, AccessLevel.OPEN, operation, endpoint);
     }
 
-    private void change(String method, String path, Operation operation, Endpoint endpoint) {
-        change(method, path, Guard.CHANGES_STATE, operation, endpoint);
+    private void change(String method, String path, OpenApiOperation operation, Endpoint endpoint) {
+        change(method, path, AccessLevel.CHANGES_STATE, operation, endpoint);
     }
 
     private void change(
-            String method, String path, Guard guard, Operation operation, Endpoint endpoint) {
+            String method, String path, AccessLevel guard, OpenApiOperation operation, Endpoint endpoint) {
         add(
                 method,
                 path,
@@ -596,19 +596,19 @@ public final class Routes implements AutoCloseable {
                     if (changed != null) {
                         return changed;
                     }
-                    return request.isAsked(Operations.ASYNC)
+                    return request.hasFlag(AsyncOperations.ASYNC)
                             ? operations.begin(endpoint, request)
-                            : endpoint.answer(request);
+                            : endpoint.handle(request);
                 });
     }
 
     private void add(
-            String method, String path, Guard guard, Operation operation, Endpoint endpoint) {
+            String method, String path, AccessLevel guard, OpenApiOperation operation, Endpoint endpoint) {
         add(method, path, operation, new Route(guard, endpoint));
     }
 
-    private void add(String method, String path, Operation operation, Route route) {
-        described.add(new Described(method, path, route.guard(), operation));
+    private void add(String method, String path, OpenApiOperation operation, Route route) {
+        described.add(new Described(method, path, route.accessLevel(), operation));
         table.add(method, path, route);
     }
 

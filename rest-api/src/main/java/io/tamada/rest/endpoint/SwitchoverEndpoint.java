@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles switchover and failover: plans the request, writes it to the DCS, and waits for the
 /// result.
-record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey) {
+record SwitchoverEndpoint(HaNode node, DcsCommands store, HealthSurvey survey) {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -50,12 +50,12 @@ record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey)
     }
 
     private Response post(boolean failover, Request http) throws InterruptedException {
-        return switch (Bodies.required(http)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var body) ->
+        return switch (RequestBodies.required(http)) {
+            case RequestBodies.Body.Bad(Response answer) -> answer;
+            case RequestBodies.Body.Given(var body) ->
                     post(
                             LeaderChangeBody.parse(failover, body, node.time().wall()),
-                            http.isAsked(Operations.ASYNC));
+                            http.hasFlag(AsyncOperations.ASYNC));
         };
     }
 
@@ -70,7 +70,7 @@ record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey)
             case LeaderChangeBody.Valid(FailoverRequest request) ->
                     switch (store.read()) {
                         case ReadResult.Unknown(String problem) ->
-                                StoreCommands.unreachable(problem);
+                                DcsCommands.unreachable(problem);
                         case ReadResult.Seen(ClusterView view) -> run(request, view, async);
                     };
         };
@@ -96,7 +96,7 @@ record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey)
                                 503,
                                 ErrorCode.DCS_REJECTED,
                                 "failed to write failover key into DCS");
-                case WriteResult.Unknown(String problem) -> StoreCommands.uncertain(problem);
+                case WriteResult.Unknown(String problem) -> DcsCommands.uncertain(problem);
             };
         }
     }
@@ -137,7 +137,7 @@ record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey)
         long seconds = 2 * Math.max(WAIT_SECONDS_MIN, settings.timings().loopWait().toSeconds());
         Duration timeout =
                 async
-                        ? SwitchoverWait.OUTCOME
+                        ? SwitchoverWait.OUTCOME_TIMEOUT
                         : Duration.ofSeconds(seconds).plus(maxGap == null ? Duration.ZERO : maxGap);
         Deadline by = Deadline.after(node.time(), timeout);
         Deadline begun = Deadline.after(node.time(), SwitchoverWait.of(maxGap));
@@ -189,7 +189,7 @@ record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey)
     /// Cancels a scheduled switchover.
     Response cancel(Request request) throws InterruptedException {
         return switch (store.read()) {
-            case ReadResult.Unknown(String problem) -> StoreCommands.unreachable(problem);
+            case ReadResult.Unknown(String problem) -> DcsCommands.unreachable(problem);
             case ReadResult.Seen(ClusterView view)
                     when view.failover() != null && view.failover().value().isScheduled() ->
                     cancel(view.failover());
@@ -204,7 +204,7 @@ record SwitchoverEndpoint(HaNode node, StoreCommands store, HealthSurvey survey)
             case WriteResult.Applied _ -> Response.text(200, "scheduled switchover deleted");
             case WriteResult.Refused(String reason) ->
                     store.refused("scheduled switchover", scheduled, ClusterView::failover, reason);
-            case WriteResult.Unknown(String problem) -> StoreCommands.uncertain(problem);
+            case WriteResult.Unknown(String problem) -> DcsCommands.uncertain(problem);
         };
     }
 }

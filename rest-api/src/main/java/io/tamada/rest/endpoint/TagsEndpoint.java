@@ -21,28 +21,28 @@ import org.jspecify.annotations.Nullable;
 
 /// Tags, drains and undrains a member. Any member can do that for any other.
 record TagsEndpoint(
-        HaNode node, StoreCommands store, HealthSurvey survey, SwitchoverEndpoint switchovers)
+        HaNode node, DcsCommands store, HealthSurvey survey, SwitchoverEndpoint switchovers)
         implements TagChange.Cluster {
 
     private static final Duration POLL = Duration.ofMillis(250);
 
-    static Operation operation(String summary) {
-        return Operation.of(summary)
-                .answers(200, "The change is in effect, or the member is down and will find it.")
-                .answers(400, "A tag or its value is invalid.")
-                .answers(404, "The member does not exist.")
-                .answers(
+    static OpenApiOperation operation(String summary) {
+        return OpenApiOperation.of(summary)
+                .responses(200, "The change is in effect, or the member is down and will find it.")
+                .responses(400, "A tag or its value is invalid.")
+                .responses(404, "The member does not exist.")
+                .responses(
                         412,
                         "It is not possible now, for example because commits would block, or the member runs Patroni.")
-                .answers(
+                .responses(
                         503,
                         "The switchover failed, the DCS is unreachable, or the five minutes for waiting have passed.");
     }
 
     Response tag(Request request) throws InterruptedException {
-        return switch (Bodies.required(request)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var tags) -> run(TagRequest.tag(member(request), tags));
+        return switch (RequestBodies.required(request)) {
+            case RequestBodies.Body.Bad(Response answer) -> answer;
+            case RequestBodies.Body.Given(var tags) -> run(TagRequest.tag(member(request), tags));
         };
     }
 

@@ -37,20 +37,20 @@ public final class Trend implements AutoCloseable {
 
     public Trend(HaNode node) {
         this.node = node;
-        Thread _ = PlatformThreads.start("rest-trend", this::follow);
+        Thread _ = PlatformThreads.start("rest-trend", this::sampleUntilClosed);
     }
 
-    private void follow() {
+    private void sampleUntilClosed() {
         try {
             do {
-                take(node.status(), node.time().wall());
+                recordSample(node.status(), node.time().wall());
             } while (!closed.await(EVERY_SECONDS, TimeUnit.SECONDS));
         } catch (InterruptedException e) {
             // The thread is interrupted only to stop it.
         }
     }
 
-    public synchronized void take(HaStatus status, Instant at) {
+    public synchronized void recordSample(HaStatus status, Instant at) {
         ClusterView view = status.view();
         if (view == null) {
             return;

@@ -13,9 +13,9 @@ record UpgradeEndpoint(HostProgram program) {
     }
 
     Response post(Request request) throws InterruptedException {
-        return switch (Bodies.required(request)) {
-            case Bodies.Body.Bad(Response answer) -> answer;
-            case Bodies.Body.Given(var body) ->
+        return switch (RequestBodies.required(request)) {
+            case RequestBodies.Body.Bad(Response answer) -> answer;
+            case RequestBodies.Body.Given(var body) ->
                     body.get("bin_dir") instanceof String binDir && binDir.matches("/\\P{Cntrl}*")
                             ? answer(program.checkUpgrade(binDir))
                             : Response.text(400, "bin_dir must be an absolute path");

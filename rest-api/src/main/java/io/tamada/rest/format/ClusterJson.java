@@ -122,10 +122,10 @@ public final class ClusterJson {
             return;
         }
         try {
-            UrlHost place = UrlHost.of(new URI(connUrl));
-            if (place != null) {
-                result.put("host", place.host());
-                result.put("port", place.port() < 0 ? POSTGRES_PORT : place.port());
+            UrlHost urlHost = UrlHost.of(new URI(connUrl));
+            if (urlHost != null) {
+                result.put("host", urlHost.host());
+                result.put("port", urlHost.port() < 0 ? POSTGRES_PORT : urlHost.port());
             }
         } catch (URISyntaxException e) {
             // A member that published an invalid URL is shown without an address.

@@ -69,7 +69,7 @@ public final class LiveJson {
 
     /// Returns the remaining lease time, or null if this member does not hold the lease.
     private static @Nullable Map<String, Object> lease(HaStatus status, long now) {
-        Long expiry = status.leaseEdgeNanos();
+        Long expiry = status.leaseExpiryNanos();
         return expiry == null
                 ? null
                 : Map.of(

@@ -38,7 +38,7 @@ public final class MetricsText {
     private final StringBuilder out = new StringBuilder(8192);
     private final List<Metric> samples = new ArrayList<>();
     private String help = "";
-    private boolean counts;
+    private boolean isCounter;
     private final HaStatus status;
     private final long journalEntries;
     private final long now;
@@ -78,14 +78,14 @@ public final class MetricsText {
             long journalEntries,
             long now) {
         MetricsText page = new MetricsText(status, journalEntries, now);
-        page.compatible();
+        page.addPatroniMetrics();
         if (certificateExpiry != null) {
             page.gauge(
                     "patroni_restapi_certificate_expiry",
                     "Expiry of the certificate that the REST API presents, in seconds since the Unix epoch; absent without HTTPS.",
                     certificateExpiry.getEpochSecond());
         }
-        page.own();
+        page.addTamadaMetrics();
         if (health != null) {
             page.verdict(health);
         }
@@ -96,7 +96,7 @@ public final class MetricsText {
         return label.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 
-    private void compatible() {
+    private void addPatroniMetrics() {
         LocalPostgres.Server server = status.postgres().running();
         LocalPostgres.Standby standby =
                 status.postgres() instanceof LocalPostgres.Standby s ? s : null;
@@ -217,7 +217,7 @@ public final class MetricsText {
         return status.state() == PostgresState.RUNNING;
     }
 
-    private void own() {
+    private void addTamadaMetrics() {
         gauge(
                 "tamada_store_reachable",
                 "1 if the last DCS read succeeded.",
@@ -226,7 +226,7 @@ public final class MetricsText {
                 "tamada_store_age_seconds",
                 "Time since the last successful DCS read; -1 before the first one.",
                 status.view() == null ? "-1" : seconds(now - status.viewAtNanos()));
-        Long expiry = status.leaseEdgeNanos();
+        Long expiry = status.leaseExpiryNanos();
         gauge(
                 "tamada_lease_remaining_seconds",
                 "Time until the leader lease expires; 0 if this member does not hold it.",
@@ -238,8 +238,8 @@ public final class MetricsText {
         gauge(
                 "tamada_turn_age_seconds",
                 "Time since the last HA cycle ended.",
-                seconds(now - status.turnAtNanos()));
-        turns(status.turnTimes());
+                seconds(now - status.cycleEndNanos()));
+        addCycleMetrics(status.turnTimes());
         gauge(
                 "tamada_task_running",
                 "1 while a long-running PostgreSQL task is in progress.",
@@ -311,14 +311,14 @@ public final class MetricsText {
                 .forEach(code -> sample(name, "1", "code", code));
     }
 
-    private void turns(TurnTimes times) {
-        counter("tamada_turns_total", "Number of HA cycles since startup.", times.turns());
+    private void addCycleMetrics(TurnTimes times) {
+        counter("tamada_turns_total", "Number of HA cycles since startup.", times.cycles());
         head(
                 "tamada_turn_seconds_total",
                 "Time spent in HA cycles since startup, by phase.",
                 "",
                 "counter");
-        phase("look", times.looking());
+        phase("look", times.observing());
         phase("decide", times.deciding());
         phase("act", times.acting());
         phase("publish", times.publishing());
@@ -399,7 +399,7 @@ public final class MetricsText {
 
     private void head(String name, String help, String comment, String type) {
         this.help = help;
-        counts = type.equals("counter");
+        isCounter = type.equals("counter");
         out.append("# HELP ").append(name).append(' ').append(help).append('\n');
         if (!comment.isEmpty()) {
             out.append(comment).append('\n');
@@ -415,7 +415,7 @@ public final class MetricsText {
         for (int i = 0; i < more.length; i += 2) {
             labels.put(more[i], more[i + 1]);
         }
-        samples.add(new Metric(name, help, counts, labels, Double.parseDouble(value)));
+        samples.add(new Metric(name, help, isCounter, labels, Double.parseDouble(value)));
         StringJoiner text = new StringJoiner(",", "{", "} ");
         labels.forEach((label, of) -> text.add(label + "=\"" + escaped(of) + "\""));
         out.append(name).append(text).append(value).append('\n');

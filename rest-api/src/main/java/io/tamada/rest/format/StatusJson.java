@@ -82,7 +82,7 @@ public final class StatusJson {
         }
         flag(doc, "watchdog_failed", status.watchdogFailed());
         log(doc, program);
-        Map<String, @Nullable Object> own = own(status);
+        Map<String, @Nullable Object> own = tamadaSection(status);
         flag(
                 own,
                 "unfenced",
@@ -188,7 +188,7 @@ public final class StatusJson {
     }
 
     /// Returns the Tamada-specific fields, which are kept separate from Patroni's.
-    private static Map<String, @Nullable Object> own(HaStatus status) {
+    private static Map<String, @Nullable Object> tamadaSection(HaStatus status) {
         Map<String, @Nullable Object> result = new LinkedHashMap<>();
         result.put("version", ProductVersion.OWN);
         result.put("rule", status.rule());
@@ -213,7 +213,7 @@ public final class StatusJson {
             result.put("lease_generation", status.generation());
         }
         if (status.postgres() instanceof LocalPostgres.Standby standby
-                && standby.isReplayingOwn()) {
+                && standby.isReplayingLocalWal()) {
             result.put(MemberReport.REPLAYING, true);
         }
         List<String> identifiers = UpgradeIdentifiers.of(status.view(), status.systemId());

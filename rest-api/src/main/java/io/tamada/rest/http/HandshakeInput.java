@@ -5,50 +5,50 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 
-/// The stream from which TLS reads a client's bytes. During the handshake, the thread holds a permit of [HandshakeTurns] while it computes, and releases it while it waits for the client.
+/// The stream from which TLS reads a client's bytes. During the handshake, the thread holds a permit of [HandshakeLimiter] while it computes, and releases it while it waits for the client.
 final class HandshakeInput extends FilterInputStream {
 
-    private final HandshakeTurns turns;
+    private final HandshakeLimiter limiter;
     private boolean handshaking = true;
-    private boolean hasTurn;
+    private boolean hasPermit;
     private boolean begun;
 
-    HandshakeInput(InputStream in, HandshakeTurns turns) {
+    HandshakeInput(InputStream in, HandshakeLimiter limiter) {
         super(in);
-        this.turns = turns;
+        this.limiter = limiter;
     }
 
     @Override
     public int read(byte[] to, int offset, int length) throws IOException {
-        if (!handshaking || (hasTurn && in.available() > 0)) {
+        if (!handshaking || (hasPermit && in.available() > 0)) {
             return in.read(to, offset, length);
         }
-        releaseTurn();
+        releasePermit();
         int count = in.read(to, offset, length);
         try {
             if (begun) {
-                turns.acquireAgain();
+                limiter.acquireAgain();
             } else {
-                turns.acquireFirst();
+                limiter.acquireFirst();
             }
         } catch (InterruptedException _) {
             throw new InterruptedIOException("the TLS handshake timed out");
         }
         begun = true;
-        hasTurn = true;
+        hasPermit = true;
         return count;
     }
 
     /// Call this when the handshake has succeeded or failed.
     void endHandshake() {
         handshaking = false;
-        releaseTurn();
+        releasePermit();
     }
 
-    private void releaseTurn() {
-        if (hasTurn) {
-            hasTurn = false;
-            turns.release();
+    private void releasePermit() {
+        if (hasPermit) {
+            hasPermit = false;
+            limiter.release();
         }
     }
 }

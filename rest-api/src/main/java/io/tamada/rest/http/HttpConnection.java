@@ -60,7 +60,7 @@ final class HttpConnection implements Runnable {
     /// Null until the client has sent data.
     private @Nullable HttpInput input;
 
-    private boolean certified;
+    private boolean hasClientCertificate;
 
     /// Whether the client has sent anything. Used only by the selecting thread.
     private boolean begun;
@@ -187,7 +187,7 @@ final class HttpConnection implements Runnable {
             return new HttpInput(raw);
         }
         // TLS reads this stream to its end before it would read from the socket itself.
-        HandshakeInput records = new HandshakeInput(raw, listener.handshakeTurns());
+        HandshakeInput records = new HandshakeInput(raw, listener.handshakeLimiter());
         SSLSocket secure = (SSLSocket) context.getSocketFactory().createSocket(tcp, records, true);
         socket = secure;
         return handshake(secure, records) ? new HttpInput(secure.getInputStream()) : null;
@@ -221,9 +221,9 @@ final class HttpConnection implements Runnable {
             records.endHandshake();
         }
         try {
-            certified = secure.getSession().getPeerCertificates().length > 0;
+            hasClientCertificate = secure.getSession().getPeerCertificates().length > 0;
         } catch (SSLPeerUnverifiedException _) {
-            certified = false;
+            hasClientCertificate = false;
         }
         return true;
     }
@@ -244,7 +244,7 @@ final class HttpConnection implements Runnable {
             return false;
         }
         RequestBody body = new RequestBody(head, in);
-        Response response = listener.answer(request(head, body));
+        Response response = listener.handle(request(head, body));
         guard.begin();
         boolean keepAlive =
                 head.keepsAlive()
@@ -279,8 +279,8 @@ final class HttpConnection implements Runnable {
                 client.getAddress(),
                 head.header("authorization"),
                 head.header("tamada-recipient"),
-                certified,
-                new Page(head.header("sec-fetch-site"), head.header("origin"), head.header("host")),
+                hasClientCertificate,
+                new BrowserHeaders(head.header("sec-fetch-site"), head.header("origin"), head.header("host")),
                 (bytesMax, room) -> read(head, body, bytesMax, room));
     }
 

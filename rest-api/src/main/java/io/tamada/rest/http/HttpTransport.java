@@ -46,7 +46,7 @@ public final class HttpTransport implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 2_048;
 
     /// File descriptors reserved for the rest of the process.
-    private static final int FILES_KEPT = 1_000;
+    private static final int RESERVED_DESCRIPTORS = 1_000;
 
     /// The total size of the large responses that clients have not read yet.
     private static final int RESPONSES_BYTES = 4 << 20;
@@ -77,7 +77,7 @@ public final class HttpTransport implements AutoCloseable {
     private final long connectionsMax = Long.getLong(CONNECTIONS_PROPERTY, connectionsMax());
     private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
     private final MemoryPool responses = new MemoryPool(RESPONSES_BYTES);
-    private final HandshakeTurns handshakeTurns = new HandshakeTurns();
+    private final HandshakeLimiter handshakeLimiter = new HandshakeLimiter();
     private final TimeSource socketTime = new SystemTime();
     private final long startedNanos = socketTime.nanos();
 
@@ -87,7 +87,7 @@ public final class HttpTransport implements AutoCloseable {
     /// The uptime of the next search for expired connections. Used only by the selecting thread.
     private long sweepAt;
 
-    private volatile Function<Request, Response> answers;
+    private volatile Function<Request, Response> handler;
     private volatile RestSettings settings;
     private volatile boolean closing;
 
@@ -95,16 +95,16 @@ public final class HttpTransport implements AutoCloseable {
     ///
     /// @param tls null for plain HTTP
     /// @param tlsOptional whether plain HTTP is served beside TLS
-    /// @param answers the request handler; must not throw
+    /// @param handler the request handler; must not throw
     /// @throws IOException if the address cannot be bound
     public HttpTransport(
             RestSettings settings,
             @Nullable SSLContext tls,
             BooleanSupplier tlsOptional,
             TimeSource time,
-            Function<Request, Response> answers)
+            Function<Request, Response> handler)
             throws IOException {
-        this.answers = answers;
+        this.handler = handler;
         this.settings = settings;
         this.tls = tls;
         this.tlsOptional = tlsOptional;
@@ -140,7 +140,7 @@ public final class HttpTransport implements AutoCloseable {
                     .filter(soft -> soft.matches("\\d{1,9}"))
                     .mapToLong(Long::parseLong)
                     .map(files ->
-                            Math.min(CONNECTIONS_MAX, files - Math.min(FILES_KEPT, files / 2)))
+                            Math.min(CONNECTIONS_MAX, files - Math.min(RESERVED_DESCRIPTORS, files / 2)))
                     .findFirst()
                     .orElse(CONNECTIONS_MAX);
         } catch (IOException e) {
@@ -202,7 +202,7 @@ public final class HttpTransport implements AutoCloseable {
             return;
         }
         try {
-            ClientSocket socket = ClientSocket.of(channel, selector, workers::blocks);
+            ClientSocket socket = ClientSocket.of(channel, selector, workers::markBlocked);
             HttpConnection connection = new HttpConnection(this, guard, workers, socket);
             connections.add(connection);
             sweepAt = Math.min(sweepAt, uptimeNanos() + connection.idleMax().toNanos());
@@ -253,21 +253,21 @@ public final class HttpTransport implements AutoCloseable {
     }
 
     /// Applies new settings and a new handler to subsequent requests.
-    public void use(RestSettings next, Function<Request, Response> nextAnswers) {
+    public void reconfigure(RestSettings next, Function<Request, Response> nextHandler) {
         settings = next;
-        answers = nextAnswers;
+        handler = nextHandler;
     }
 
     public InetSocketAddress address() {
         return address;
     }
 
-    Response answer(Request request) {
-        return answers.apply(request);
+    Response handle(Request request) {
+        return handler.apply(request);
     }
 
-    HandshakeTurns handshakeTurns() {
-        return handshakeTurns;
+    HandshakeLimiter handshakeLimiter() {
+        return handshakeLimiter;
     }
 
     MemoryPool responses() {

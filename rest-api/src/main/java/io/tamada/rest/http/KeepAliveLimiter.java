@@ -10,7 +10,7 @@ import java.util.Map;
 /// open, even when idle. Connections above the limit are closed after their response.
 final class KeepAliveLimiter {
 
-    static final int MOST = 100;
+    static final int CONNECTIONS_MAX = 100;
 
     private final TimeSource time;
     private final long forgottenAfterNanos;
@@ -26,7 +26,7 @@ final class KeepAliveLimiter {
     synchronized boolean admits(InetSocketAddress client) {
         long now = time.nanos();
         usedAt.values().removeIf(last -> now - last > forgottenAfterNanos);
-        if (!usedAt.containsKey(client) && usedAt.size() >= MOST) {
+        if (!usedAt.containsKey(client) && usedAt.size() >= CONNECTIONS_MAX) {
             return false;
         }
         usedAt.put(client, now);

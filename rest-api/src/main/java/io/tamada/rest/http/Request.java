@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param authorization the `Authorization` header; null if absent
 /// @param recipient the member that the sender means to reach; null if it does not say
 /// @param clientCertificate true if the client presented a valid certificate in the TLS handshake
-/// @param page the browser page that sent the request
+/// @param browserHeaders the browser page that sent the request
 /// @param body reads the request body; can be used once
 public record Request(
         String method,
@@ -31,7 +31,7 @@ public record Request(
         @Nullable String authorization,
         @Nullable String recipient,
         boolean clientCertificate,
-        Page page,
+        BrowserHeaders browserHeaders,
         Body body) {
 
     static final int PARAMETERS_MAX = 100;
@@ -54,7 +54,7 @@ public record Request(
         record TooLong() implements Read {}
 
         /// Other requests hold the memory that this body needs.
-        record NoRoom() implements Read {}
+        record NoMemory() implements Read {}
 
         /// The body was incomplete, timed out, or was not valid UTF-8.
         record Broken(String problem) implements Read {}
@@ -81,7 +81,7 @@ public record Request(
                 authorization,
                 recipient,
                 clientCertificate,
-                page,
+                browserHeaders,
                 (_, _) -> read);
     }
 
@@ -104,7 +104,7 @@ public record Request(
     }
 
     /// Returns true for `?name`, and for `?name=VALUE` with any value except `false`.
-    public boolean isAsked(String name) {
+    public boolean hasFlag(String name) {
         return query.containsKey(name) ? !"false".equals(query.get(name)) : flags.contains(name);
     }
 

@@ -64,7 +64,7 @@ final class RequestBody {
             return new Request.Read.TooLong();
         }
         if (!room.test(to.size() + length)) {
-            return new Request.Read.NoRoom();
+            return new Request.Read.NoMemory();
         }
         in.copy(length, to);
         return null;

@@ -66,7 +66,7 @@ public final class Response {
     }
 
     /// Returns this response with the code that its status implies, unless it has one.
-    public Response coded() {
+    public Response withImpliedErrorCode() {
         ErrorCode implied = ErrorCode.ofStatus(status);
         return implied == null || code() != null ? this : with(ErrorCode.HEADER, implied.text());
     }
@@ -104,11 +104,11 @@ public final class Response {
     }
 
     /// Returns a copy with another status code.
-    public Response under(int otherStatus) {
+    public Response withStatus(int otherStatus) {
         return new Response(otherStatus, contentType, body, headers, stream);
     }
 
-    public Response as(String otherType) {
+    public Response withContentType(String otherType) {
         return new Response(status, otherType, body, headers, stream);
     }
 

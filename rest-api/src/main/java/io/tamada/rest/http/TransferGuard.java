@@ -29,7 +29,7 @@ public final class TransferGuard implements AutoCloseable {
     private static final long IDLE = 0;
 
     /// The timeout expired, and the thread is being interrupted.
-    private static final long FIRED = 1;
+    private static final long ABORTED = 1;
 
     private final Set<Transfer> running = ConcurrentHashMap.newKeySet();
     private final AtomicLong arrived = new AtomicLong();
@@ -43,7 +43,7 @@ public final class TransferGuard implements AutoCloseable {
 
     /// The number of watcher ticks, starting above the special values. Serves as a clock that is
     /// cheap to read.
-    private volatile long ticks = FIRED + 1;
+    private volatile long ticks = ABORTED + 1;
 
     TransferGuard(Supplier<Duration> limit) {
         this.limit = limit;
@@ -71,7 +71,7 @@ public final class TransferGuard implements AutoCloseable {
         try {
             transfer.begin(deadline());
             if (underWay.get() > AT_ONCE_MAX) {
-                makeRoom();
+                abortOldest();
             }
             return body.run() && transfer.end();
         } finally {
@@ -83,11 +83,11 @@ public final class TransferGuard implements AutoCloseable {
 
     /// Aborts the oldest transfer. Requests that are being handled are not transferring and are
     /// skipped.
-    private void makeRoom() {
+    private void abortOldest() {
         running.stream()
                 .filter(Transfer::isUnderWay)
                 .min(Comparator.comparingLong(transfer -> transfer.number))
-                .ifPresent(Transfer::fire);
+                .ifPresent(Transfer::abort);
     }
 
     private static final ThreadLocal<Transfer> CURRENT = new ThreadLocal<>();
@@ -124,7 +124,7 @@ public final class TransferGuard implements AutoCloseable {
             LockSupport.parkNanos(this, TICK.toNanos());
             long now = ticks + 1;
             ticks = now;
-            running.forEach(transfer -> transfer.fireIfLate(now));
+            running.forEach(transfer -> transfer.abortIfOverdue(now));
         }
     }
 
@@ -151,7 +151,7 @@ public final class TransferGuard implements AutoCloseable {
 
         boolean isUnderWay() {
             long at = deadline.get();
-            return at != IDLE && at != FIRED;
+            return at != IDLE && at != ABORTED;
         }
 
         void begin(long until) {
@@ -162,7 +162,7 @@ public final class TransferGuard implements AutoCloseable {
 
         boolean end() {
             long at = deadline.get();
-            return at == IDLE || (at != FIRED && ended(at, IDLE));
+            return at == IDLE || (at != ABORTED && ended(at, IDLE));
         }
 
         /// Ends the last transfer. No interrupt follows, so the thread can serve another
@@ -180,19 +180,19 @@ public final class TransferGuard implements AutoCloseable {
         }
 
         /// Aborts the transfer if it is overdue. The deadline is read only once, because another transfer could start before a second read.
-        void fireIfLate(long now) {
+        void abortIfOverdue(long now) {
             long at = deadline.get();
             if (now > at) {
-                fire(at);
+                abort(at);
             }
         }
 
-        void fire() {
-            fire(deadline.get());
+        void abort() {
+            abort(deadline.get());
         }
 
-        private synchronized void fire(long at) {
-            if (at != IDLE && at != FIRED && ended(at, FIRED)) {
+        private synchronized void abort(long at) {
+            if (at != IDLE && at != ABORTED && ended(at, ABORTED)) {
                 thread.interrupt();
             }
         }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Only a few requests are active at a time, so a flood of them uses few threads and leaves CPU time for the HA loop. A request that blocks keeps its thread but is no longer counted as active, which lets a queued request start.
 final class Workers {
 
-    static final int TURNS = 8;
+    static final int ACTIVE_MAX = 8;
 
     /// The maximum number of threads. It exceeds the number of transfers, handlers and streams that can block at the same time.
     static final int THREADS_MAX = 768;
@@ -38,7 +38,7 @@ final class Workers {
 
     private final ExecutorService threads;
     private final Queue<Runnable> queued = new ArrayDeque<>();
-    private final Set<Worker> withTurn = new HashSet<>();
+    private final Set<Worker> active = new HashSet<>();
     private int working;
     private boolean progressed;
     private long progressNanos;
@@ -61,8 +61,8 @@ final class Workers {
     }
 
     /// Marks the current thread's request as blocked, because it is about to wait for its client. A queued request may then start.
-    synchronized void blocks() {
-        if (withTurn.remove(CURRENT.get())) {
+    synchronized void markBlocked() {
+        if (active.remove(CURRENT.get())) {
             dispatch();
         }
     }
@@ -72,7 +72,7 @@ final class Workers {
     /// @return whether requests are queued, so that this must be called again after [#STALL]
     synchronized boolean supervise(long nowNanos) {
         if (!progressed && !queued.isEmpty() && nowNanos - progressNanos >= STALL.toNanos()) {
-            withTurn.clear();
+            active.clear();
             dispatch();
             progressed = true;
         }
@@ -84,7 +84,7 @@ final class Workers {
     }
 
     private void dispatch() {
-        while (!queued.isEmpty() && withTurn.size() < TURNS && working < THREADS_MAX) {
+        while (!queued.isEmpty() && active.size() < ACTIVE_MAX && working < THREADS_MAX) {
             Worker worker = new Worker();
             try {
                 threads.execute(() -> work(worker));
@@ -99,7 +99,7 @@ final class Workers {
 
     private void assign(Worker worker) {
         worker.request = queued.remove();
-        withTurn.add(worker);
+        active.add(worker);
         progressed = true;
     }
 
@@ -122,8 +122,8 @@ final class Workers {
     /// @return null if nothing is queued, or the maximum number of requests is active
     private synchronized @Nullable Runnable next(Worker worker) {
         if (worker.request == null) {
-            withTurn.remove(worker);
-            if (!queued.isEmpty() && withTurn.size() < TURNS) {
+            active.remove(worker);
+            if (!queued.isEmpty() && active.size() < ACTIVE_MAX) {
                 assign(worker);
             }
         }
@@ -134,7 +134,7 @@ final class Workers {
 
     private synchronized void leave(Worker worker) {
         working--;
-        withTurn.remove(worker);
+        active.remove(worker);
     }
 
     /// Lets the requests in progress end, and interrupts those that take longer.

@@ -123,11 +123,11 @@ class HealthCodesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("members")
-    void saysYesUnderTheRightPaths(String name, HaStatus status, Set<String> yes) {
+    void each_state_passes_the_right_health_checks(String name, HaStatus status, Set<String> yes) {
         Set<String> found = new TreeSet<>();
         for (HealthCheck check : HealthCheck.values()) {
             for (String path : check.paths()) {
-                if (HealthCodes.code(check, Map.of(), status, NOW) == HealthCodes.YES) {
+                if (HealthCodes.code(check, Map.of(), status, NOW) == HealthCodes.PASS) {
                     found.add("/" + path);
                 }
             }
@@ -136,17 +136,17 @@ class HealthCodesTest {
     }
 
     @Test
-    void aStandbyThatRefusesQueriesIsNotHealthy() {
+    void a_standby_that_refuses_queries_is_not_healthy() {
         Alarm alarm =
                 AlarmCode.STANDBY_REFUSES_QUERIES.finding("closed", "wait").since(Instant.EPOCH);
         HaStatus status = replica().build().toBuilder().alarms(List.of(alarm)).build();
 
         assertThat(HealthCodes.code(HealthCheck.HEALTH, Map.of(), status, NOW))
-                .isEqualTo(HealthCodes.NO);
+                .isEqualTo(HealthCodes.FAIL);
     }
 
     @Test
-    void pathsMatchExactlyButForASlashAtTheEnd() {
+    void paths_match_exactly_but_for_a_slash_at_the_end() {
         assertThat(HealthCheck.of("/")).isEqualTo(HealthCheck.PRIMARY);
         assertThat(HealthCheck.of("/replica/")).isEqualTo(HealthCheck.REPLICA);
         assertThat(HealthCheck.of("/xleaderx")).isNull();
@@ -185,7 +185,7 @@ class HealthCodesTest {
 
     @ParameterizedTest(name = "{0}?{1}")
     @MethodSource("questions")
-    void honoursTheQuery(String path, String query, boolean yes) {
+    void honours_the_query(String path, String query, boolean yes) {
         HaStatus status =
                 replica()
                         .tags(Map.of("clonefrom", true, "nosync", false, "zone", "A", "ratio", 1.4))
@@ -199,11 +199,11 @@ class HealthCodesTest {
                         .build();
         HealthCheck check = Objects.requireNonNull(HealthCheck.of(path));
         assertThat(HealthCodes.code(check, Request.query(query), status, NOW))
-                .isEqualTo(yes ? HealthCodes.YES : HealthCodes.NO);
+                .isEqualTo(yes ? HealthCodes.PASS : HealthCodes.FAIL);
     }
 
     @Test
-    void aPositionCountsOnlyWithAStreamOrTheDcs() {
+    void min_lsn_passes_only_while_streaming_or_with_the_dcs() {
         LocalPostgres detached = standby(5, 5, null, null);
         assertThat(
                         Stream.of(
@@ -216,25 +216,25 @@ class HealthCodesTest {
                                                 Map.of("min_lsn", "1"),
                                                 member.build(),
                                                 NOW)))
-                .containsExactly(HealthCodes.YES, HealthCodes.YES, HealthCodes.NO);
+                .containsExactly(HealthCodes.PASS, HealthCodes.PASS, HealthCodes.FAIL);
     }
 
     @Test
-    void tagsDontMatterForThePrimary() {
+    void tags_dont_matter_for_the_primary() {
         assertThat(
                         HealthCodes.code(
                                 HealthCheck.PRIMARY, Map.of("tag_x", "y"), primary().build(), NOW))
-                .isEqualTo(HealthCodes.YES);
+                .isEqualTo(HealthCodes.PASS);
     }
 
     @Test
-    void lagIsJudgedByWhatTheSourceSaysWhereTheStoreIsSilent() {
+    void without_the_dcs_lag_is_measured_against_the_upstream_server() {
         HaStatus status =
                 replica().postgres(standby(1000, 900, "streaming", 1000L)).staleView().build();
         assertThat(HealthCodes.code(HealthCheck.REPLICA, Map.of("lag", "99"), status, NOW))
-                .isEqualTo(HealthCodes.NO);
+                .isEqualTo(HealthCodes.FAIL);
         assertThat(HealthCodes.code(HealthCheck.REPLICA, Map.of("lag", "100"), status, NOW))
-                .isEqualTo(HealthCodes.YES);
+                .isEqualTo(HealthCodes.PASS);
     }
 
     static Stream<Arguments> lives() {
@@ -251,7 +251,7 @@ class HealthCodesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("lives")
-    void livenessFollowsTheTurns(String name, Statuses status, boolean yes) {
+    void liveness_depends_on_recent_ha_cycles(String name, Statuses status, boolean yes) {
         assertThat(HealthCodes.liveness(status.build(), NOW)).isEqualTo(yes ? 200 : 503);
     }
 
@@ -299,7 +299,7 @@ class HealthCodesTest {
 
     @ParameterizedTest(name = "{0} {2}")
     @MethodSource("readies")
-    void readinessFollowsTheStream(String name, Statuses status, String query, boolean yes) {
+    void readiness_depends_on_streaming(String name, Statuses status, String query, boolean yes) {
         assertThat(HealthCodes.readiness(Request.query(query), status.build(), NOW))
                 .isEqualTo(yes ? 200 : 503);
     }

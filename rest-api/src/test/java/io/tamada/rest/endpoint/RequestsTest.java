@@ -32,7 +32,7 @@ class RequestsTest {
                 " 2050-01-01 13:30 +03:30 ",
                 "2050-01-01 05:00-05:00",
             })
-    void momentsAreReadLeniently(String text) {
+    void timestamps_are_parsed_leniently(String text) {
         assertThat(Schedules.parse("restart", text, NOW))
                 .isInstanceOfSatisfying(
                         Schedules.Result.At.class,
@@ -42,7 +42,7 @@ class RequestsTest {
     }
 
     @Test
-    void aScheduleWithoutAZoneOrAMeaningIsRefused() {
+    void an_invalid_schedule_or_one_without_a_time_zone_is_refused() {
         assertThat(Schedules.parse("restart", "2050-01-01 10:00", NOW))
                 .isEqualTo(
                         new Schedules.Result.Refused(
@@ -82,13 +82,13 @@ class RequestsTest {
                 "{\"schedule\": \"2020-01-01 10:00Z\"} | 422 | Cannot schedule restart in the past",
                 "{\"schedule\": 5} | 422 | Unable to parse scheduled timestamp. It should be in an unambiguous format, e.g. ISO 8601",
             })
-    void restartsAreRefused(String body, int status, String text) {
+    void invalid_restart_bodies_are_refused(String body, int status, String text) {
         assertThat(RestartRequests.parse(Json.parseObject(body), NOW))
                 .isEqualTo(new RestartRequests.Parsed.Refused(status, text));
     }
 
     @Test
-    void restartsAreUnderstood() {
+    void valid_restart_bodies_are_parsed() {
         assertThat(RestartRequests.parse(Json.parseObject("{}"), NOW))
                 .isEqualTo(new RestartRequests.Parsed.Now(RestartFilter.NONE));
         assertThat(
@@ -120,13 +120,13 @@ class RequestsTest {
                 "true | {\"candidate\": \"a\", \"max_gap\": 5} |"
                         + " max_gap: must be an integer number of seconds, at least 1, and applies only to a switchover",
             })
-    void switchoversAreRefused(boolean failover, String body, String text) {
+    void invalid_switchover_bodies_are_refused(boolean failover, String body, String text) {
         assertThat(LeaderChangeBody.parse(failover, Json.parseObject(body), NOW))
                 .isEqualTo(new LeaderChangeBody.Invalid(400, text));
     }
 
     @Test
-    void switchoversAreUnderstood() {
+    void valid_switchover_bodies_are_parsed() {
         MemberName a = MemberName.of("a");
         MemberName b = MemberName.of("b");
         var at =

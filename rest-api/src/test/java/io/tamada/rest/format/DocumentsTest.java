@@ -51,7 +51,7 @@ class DocumentsTest {
     }
 
     @Test
-    void primaryTellsItsPositionAndItsStandbys() {
+    void a_primary_reports_its_position_and_its_standbys() {
         WalSender sender =
                 new WalSender(
                         "pg1",
@@ -86,7 +86,7 @@ class DocumentsTest {
     }
 
     @Test
-    void standbyTellsWhatItReceivedAndReplayed() {
+    void a_standby_reports_its_received_and_replayed_positions() {
         String document =
                 Json.spaced(
                         StatusJson.of(
@@ -128,7 +128,7 @@ class DocumentsTest {
     }
 
     @Test
-    void withoutAServerOnlyTheRoleIsTold() {
+    void without_a_running_server_only_the_role_is_reported() {
         String document =
                 Json.spaced(
                         StatusJson.of(
@@ -145,7 +145,7 @@ class DocumentsTest {
     }
 
     @Test
-    void theLogIsToldOfWhenItFallsBehind() {
+    void the_log_queue_is_reported_when_it_falls_behind() {
         HostProgram busy =
                 new HostProgram() {
                     @Override
@@ -169,7 +169,7 @@ class DocumentsTest {
     }
 
     @Test
-    void peersReadBothKindsOfStatusDocument() {
+    void peers_read_both_kinds_of_status_document() {
         String ours =
                 Json.spaced(
                         StatusJson.of(
@@ -289,7 +289,7 @@ class DocumentsTest {
     }
 
     @Test
-    void clusterShowsALeaderInRecoveryAsPromotedAndTheSiteOfASwitchover() {
+    void cluster_shows_a_leader_in_recovery_as_promoted_and_the_site_of_a_switchover() {
         ClusterView view =
                 ClusterView.builder()
                         .leader(PG0)
@@ -317,7 +317,7 @@ class DocumentsTest {
     }
 
     @Test
-    void clusterShowsRolesAndLag() {
+    void cluster_shows_roles_and_lag() {
         ClusterSettings settings =
                 ClusterSettings.of(
                         ConfigDocument.of(Map.of("synchronous_mode", true, "pause", true)));
@@ -341,7 +341,7 @@ class DocumentsTest {
     }
 
     @Test
-    void historyKeepsShortLinesShort() {
+    void history_keeps_short_lines_short() {
         TimelineHistory history =
                 new TimelineHistory(
                         List.of(
@@ -360,7 +360,7 @@ class DocumentsTest {
     }
 
     @Test
-    void metricsTellHowMuchWalEachMemberLacks() {
+    void metrics_report_the_lag_of_each_member() {
         ClusterView view =
                 ClusterView.builder()
                         .leader(PG0)
@@ -389,7 +389,7 @@ class DocumentsTest {
             """;
 
     @Test
-    void metricsHaveTheNamesThatDashboardsKnow() {
+    void metrics_have_the_names_that_dashboards_know() {
         String page = metrics(primary().build());
         for (String line : KNOWN_METRICS.lines().toList()) {
             String type = line.substring(0, line.indexOf(':'));
@@ -402,7 +402,7 @@ class DocumentsTest {
     }
 
     @Test
-    void metricsTellWhatTurnsSpendTheirTimeOn() {
+    void metrics_report_the_time_of_each_ha_cycle_phase() {
         String phase = "tamada_turn_seconds_total{scope=\"batman\",name=\"pg0\",phase=\"%s\"} %s\n";
         assertThat(metrics(primary().build()))
                 .contains("tamada_turns_total{scope=\"batman\",name=\"pg0\"} 7\n")
@@ -414,7 +414,7 @@ class DocumentsTest {
     }
 
     @Test
-    void metricsHaveAHeadAndASampleEach() {
+    void every_metric_has_a_header_and_a_sample() {
         String page = metrics(primary().tags(Map.of("nofailover", true)).build());
         assertThat(page)
                 .contains("\npatroni_primary{scope=\"batman\",name=\"pg0\"} 1\n")

@@ -33,7 +33,7 @@ class CipherSuitesTest {
                 "FIPS:!SHA",
                 "ECDHE-RSA-AES128-GCM-SHA256:DHE-RSA-AES256-SHA:ECDHE-ECDSA-CHACHA20-POLY1305"
             })
-    void aListSelectsWhatItSelectsInOpenSsl(String list) throws IOException, InterruptedException {
+    void a_list_selects_what_it_selects_in_open_ssl(String list) throws IOException, InterruptedException {
         Process openssl = new ProcessBuilder("openssl", "ciphers", "-stdname", list).start();
         List<String> expected =
                 new String(openssl.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
@@ -47,7 +47,7 @@ class CipherSuitesTest {
     }
 
     @Test
-    void rulesOrderTheSuites() {
+    void rules_order_the_suites() {
         String small = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
         String large = "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384";
         String both = small + ":" + large;
@@ -58,7 +58,7 @@ class CipherSuitesTest {
     }
 
     @Test
-    void suitesThatJavaLacksLeaveTls13AndNonsenseLeavesNothing() {
+    void suites_that_java_lacks_leave_tls_13_and_nonsense_leaves_nothing() {
         assertThat(CipherSuites.excludeTls12(CipherSuites.selected("CAMELLIA256-SHA"))).isTrue();
         assertThat(CipherSuites.selected("strong")).isEmpty();
     }

@@ -18,8 +18,8 @@ class KeepAliveLimiterTest {
     }
 
     @Test
-    void onlySoManyStayOpenUntilOthersHaveBeenIdle() {
-        for (int port = 1; port <= KeepAliveLimiter.MOST; port++) {
+    void keep_alive_connections_are_limited_until_idle_ones_expire() {
+        for (int port = 1; port <= KeepAliveLimiter.CONNECTIONS_MAX; port++) {
             assertThat(admits(port)).isTrue();
         }
         assertThat(admits(1000)).isFalse();

@@ -11,25 +11,25 @@ class TransferGuardTest {
     private static final long DUE = 1_000;
 
     @Test
-    void whatIsLateIsInterrupted() {
+    void an_overdue_transfer_is_interrupted() {
         Transfer transfer = new Transfer(Thread.currentThread(), 1, new AtomicInteger());
         transfer.begin(DUE);
-        transfer.fireIfLate(DUE);
+        transfer.abortIfOverdue(DUE);
         assertThat(Thread.interrupted()).isFalse();
-        transfer.fireIfLate(DUE + 1);
+        transfer.abortIfOverdue(DUE + 1);
         assertThat(Thread.interrupted()).isTrue();
         assertThat(transfer.end()).isFalse();
     }
 
     /// The watcher looks while transfers begin and end, which is what a busy connection does.
     @Test
-    void whatIsInTimeIsLeftAlone() throws InterruptedException {
+    void a_transfer_within_its_deadline_is_not_interrupted() throws InterruptedException {
         Transfer transfer = new Transfer(Thread.currentThread(), 1, new AtomicInteger());
         Thread watcher =
                 Thread.ofPlatform()
                         .start(() -> {
                             for (int look = 0; look < 3_000_000; look++) {
-                                transfer.fireIfLate(DUE - 1);
+                                transfer.abortIfOverdue(DUE - 1);
                             }
                         });
         boolean intact = true;

@@ -44,30 +44,30 @@ class WorkersTest {
     }
 
     @Test
-    void aFloodTakesFewThreads() throws InterruptedException {
+    void a_flood_takes_few_threads() throws InterruptedException {
         for (int i = 0; i < 1000; i++) {
             workers.execute(this::block);
         }
         end.complete(true);
         begun.acquire(1000);
-        assertThat(created).hasValue(Workers.TURNS);
+        assertThat(created).hasValue(Workers.ACTIVE_MAX);
     }
 
     @Test
-    void blockedHandlersLoseTheirTurns() throws InterruptedException {
-        for (int i = 0; i < Workers.TURNS + 1; i++) {
+    void blocked_handlers_let_queued_requests_start() throws InterruptedException {
+        for (int i = 0; i < Workers.ACTIVE_MAX + 1; i++) {
             workers.execute(this::block);
         }
-        assertThat(created).hasValue(Workers.TURNS);
+        assertThat(created).hasValue(Workers.ACTIVE_MAX);
         stall();
-        begun.acquire(Workers.TURNS + 1);
+        begun.acquire(Workers.ACTIVE_MAX + 1);
     }
 
     @Test
-    void requestsThatWaitForTheirClientsLoseTheirTurnsUpToTheLimit() throws InterruptedException {
+    void requests_that_wait_for_clients_let_others_start_up_to_the_thread_limit() throws InterruptedException {
         for (int i = 0; i < Workers.THREADS_MAX + 1; i++) {
             workers.execute(() -> {
-                workers.blocks();
+                workers.markBlocked();
                 block();
             });
         }
@@ -79,7 +79,7 @@ class WorkersTest {
     }
 
     @Test
-    void aRequestWaitsWhileThereIsNoThread() throws InterruptedException {
+    void a_request_waits_while_there_is_no_thread() throws InterruptedException {
         refused.set(true);
         workers.execute(this::block);
         assertThat(workers.supervise(0)).isTrue();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ProductVersionTest {
 
     @Test
-    void theSelfContainedJarOfAnApplicationDoesNotChangeIt(@TempDir Path directory)
+    void the_version_is_not_taken_from_the_jar_of_an_application(@TempDir Path directory)
             throws Exception {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");

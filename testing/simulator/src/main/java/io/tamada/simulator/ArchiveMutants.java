@@ -1,8 +1,8 @@
 package io.tamada.simulator;
 
 import io.tamada.ha.port.ArchiveNeed;
-import io.tamada.ha.port.internal.RelayedPostgres;
-import io.tamada.pg.archive.ArchivePlan.Fate;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
+import io.tamada.pg.archive.ArchivePlan.FileDisposition;
 import io.tamada.pg.archive.ArchivePlan.Standby;
 import io.tamada.pg.archive.ArchivePlan.Step;
 import io.tamada.simulator.world.ArchiveAgent.Flaw;
@@ -30,7 +30,7 @@ final class ArchiveMutants {
                         "promotion-waits-for-archive",
                         "every promotion waits for each answer of the archive",
                         server ->
-                                new RelayedPostgres(server) {
+                                new ForwardingPostgresControl(server) {
                                     @Override
                                     public void expectArchiveNeed(ArchiveNeed need) {}
                                 }),
@@ -75,8 +75,8 @@ final class ArchiveMutants {
                         with(
                                 new Flaw() {
                                     @Override
-                                    public Fate fate(Fate fate) {
-                                        return fate instanceof Fate.Ask ? new Fate.Deliver() : fate;
+                                    public FileDisposition fate(FileDisposition fate) {
+                                        return fate instanceof FileDisposition.Ask ? new FileDisposition.Deliver() : fate;
                                     }
                                 })),
                 ServerMutant.planted(
@@ -85,8 +85,8 @@ final class ArchiveMutants {
                         with(
                                 new Flaw() {
                                     @Override
-                                    public Fate fate(Fate fate) {
-                                        return new Fate.Keep();
+                                    public FileDisposition fate(FileDisposition fate) {
+                                        return new FileDisposition.Keep();
                                     }
                                 })));
     }

@@ -4,7 +4,7 @@ import io.tamada.ha.model.PendingRestart;
 import io.tamada.pg.config.ConfigPlan;
 import io.tamada.pg.config.ConfigPlan.Failure;
 import io.tamada.pg.config.ConfigPlan.Step;
-import io.tamada.pg.config.ConfigPlan.Write;
+import io.tamada.pg.config.ConfigPlan.Selection;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.server.StartRecord.Fallback;
 import io.tamada.pg.settings.ServerConfig;
@@ -32,7 +32,7 @@ final class ConfigMutants {
                         "a setting that has failed its trial is written",
                         new Plan() {
                             @Override
-                            public Write afterTrial(
+                            public Selection afterTrial(
                                     ServerConfig wanted,
                                     ServerConfig accepted,
                                     @Nullable StartRecord last) {
@@ -49,7 +49,7 @@ final class ConfigMutants {
                         "a value that waits for a restart is remembered as one that works",
                         new Plan() {
                             @Override
-                            public ServerConfig inEffect(Write written, PendingRestart pending) {
+                            public ServerConfig inEffect(Selection written, PendingRestart pending) {
                                 return ConfigPlan.inEffect(written, PendingRestart.NONE);
                             }
                         }),
@@ -81,7 +81,7 @@ final class ConfigMutants {
                         "a fallback outlasts the correction of its setting",
                         new Plan() {
                             @Override
-                            public Write afterTrial(
+                            public Selection afterTrial(
                                     ServerConfig wanted,
                                     ServerConfig accepted,
                                     @Nullable StartRecord last) {

@@ -22,7 +22,7 @@ import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.Watchdog;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.TimeSource;
 import java.time.Duration;
@@ -89,7 +89,7 @@ final class PortMutants {
                         "never-fences",
                         "a server that must stop at once is left running",
                         server ->
-                                new RelayedPostgres(server) {
+                                new ForwardingPostgresControl(server) {
                                     @Override
                                     public boolean fence(Deadline by) {
                                         return true;
@@ -188,8 +188,8 @@ final class PortMutants {
         }
 
         @Override
-        public void engineTurns() {
-            guard.engineTurns();
+        public void onCycle() {
+            guard.onCycle();
         }
 
         @Override
@@ -213,7 +213,7 @@ final class PortMutants {
         }
     }
 
-    private static final class LessConfirmed extends RelayedPostgres {
+    private static final class LessConfirmed extends ForwardingPostgresControl {
         private String planned = "";
         private String told = "";
 

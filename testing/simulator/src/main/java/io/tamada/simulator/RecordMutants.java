@@ -8,7 +8,7 @@ import io.tamada.ha.model.internal.ClusterRecord;
 import io.tamada.ha.port.PeerClient;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.internal.RecordStorage;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import io.tamada.ha.time.Deadline;
 import java.util.Collection;
 import java.util.List;
@@ -111,7 +111,7 @@ final class RecordMutants {
 
         @Override
         public PostgresControl postgres(PostgresControl server) {
-            return new RelayedPostgres(server) {
+            return new ForwardingPostgresControl(server) {
                 @Override
                 public @Nullable Lsn endOfWal(Deadline by) {
                     return null;

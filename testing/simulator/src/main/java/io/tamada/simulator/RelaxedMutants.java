@@ -12,7 +12,7 @@ import io.tamada.ha.model.Versioned;
 import io.tamada.ha.policy.CoordinationStep;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Observation;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import io.tamada.ha.time.Deadline;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +98,7 @@ final class RelaxedMutants {
                         "votes-with-old-position",
                         "a standby whose HA loop is blocked votes with the position of its last cycle",
                         server ->
-                                new RelayedPostgres(server) {
+                                new ForwardingPostgresControl(server) {
                                     @Override
                                     public LocalPostgres recheck(LocalPostgres seen, Deadline by) {
                                         return seen;

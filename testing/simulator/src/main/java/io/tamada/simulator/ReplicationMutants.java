@@ -36,7 +36,7 @@ final class ReplicationMutants {
 
     private static Decision connectDiverged(Observation o, Decision decision) {
         if (o.memory().rewind().divergence() == null
-                || o.memory().rewind().isForGood()
+                || o.memory().rewind().isUnrewindable()
                 || !(o.postgres() instanceof LocalPostgres.Standby)) {
             return decision;
         }

@@ -2,7 +2,7 @@ package io.tamada.simulator;
 
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresFacts;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import io.tamada.simulator.world.PostgresPort;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -28,7 +28,7 @@ record ServerMutant(String name, String sentence, UnaryOperator<PostgresControl>
                 name,
                 sentence,
                 server ->
-                        new RelayedPostgres(server) {
+                        new ForwardingPostgresControl(server) {
                             @Override
                             public PostgresFacts facts() {
                                 return lie.apply(super.facts());

@@ -3,7 +3,7 @@ package io.tamada.simulator;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.pg.replication.CommitRelease;
-import io.tamada.pg.replication.CopyProof;
+import io.tamada.pg.replication.SlotCopyVerification;
 import io.tamada.pg.replication.SlotChanges;
 import io.tamada.pg.replication.SlotStep;
 import io.tamada.simulator.world.ReplicationPlans;
@@ -52,7 +52,7 @@ final class SlotMutants {
                         new ReplicationPlans() {
                             @Override
                             public boolean covers(
-                                    CopyProof proof, @Nullable Integer kept, int needed) {
+                                    SlotCopyVerification proof, @Nullable Integer kept, int needed) {
                                 return kept != null && needed >= kept;
                             }
                         }),
@@ -65,7 +65,7 @@ final class SlotMutants {
                         "required-waits-are-cancelled",
                         "the waits of commits are cancelled although standbys are named",
                         commits((facts, step) ->
-                                facts.primary() && facts.named()
+                                facts.primary() && facts.hasStandbyNames()
                                         ? CommitRelease.CANCEL_WAITS
                                         : step)));
     }

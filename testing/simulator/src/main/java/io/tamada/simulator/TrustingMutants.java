@@ -14,7 +14,7 @@ import io.tamada.ha.policy.Step;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -135,7 +135,7 @@ final class TrustingMutants {
 
         @Override
         public PostgresControl postgres(PostgresControl server) {
-            return new RelayedPostgres(server) {
+            return new ForwardingPostgresControl(server) {
                 @Override
                 public PostgresFacts facts() {
                     caughtUp();

@@ -8,7 +8,7 @@ import io.tamada.ha.port.PostgresFacts;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import java.util.function.Function;
 
 /// Members that, like Patroni, neither identify their promotions nor skip timeline numbers.
@@ -33,7 +33,7 @@ record WithoutIdentity(Variant engine) implements Variant {
 
     @Override
     public PostgresControl postgres(PostgresControl server) {
-        return new RelayedPostgres(engine.postgres(server)) {
+        return new ForwardingPostgresControl(engine.postgres(server)) {
             @Override
             public PostgresFacts facts() {
                 PostgresFacts facts = super.facts();

@@ -39,7 +39,7 @@ class ArchiveTest {
     }
 
     @Test
-    void aSilentArchiveKeepsNoStandbyFromTheNewPrimary() {
+    void a_silent_archive_keeps_no_standby_from_the_new_primary() {
         Scenario s = lostWithTheArchive(Variant.PRODUCTION);
 
         assertThat(s.streaming()).isOne();
@@ -60,7 +60,7 @@ class ArchiveTest {
     }
 
     @Test
-    void aPromotionTakesWhatTheArchiveHas() {
+    void a_promotion_takes_what_the_archive_has() {
         Scenario s = onlyTheArchiveHasTheWal(Variant.PRODUCTION, 1000);
         Scenario hasty = onlyTheArchiveHasTheWal(Mutants.named("promotion-skips-archive"), 1000);
         s.passTtls(5);
@@ -81,7 +81,7 @@ class ArchiveTest {
     }
 
     @Test
-    void soDoesAPromotionByHandInAPause() {
+    void so_does_a_promotion_by_hand_in_a_pause() {
         assertThat(lostByHand(Variant.PRODUCTION)).isLessThan(1 << 20);
         assertThat(lostByHand(Mutants.named("hand-promotion-skips-archive")))
                 .isGreaterThan(1 << 20);
@@ -103,7 +103,7 @@ class ArchiveTest {
     }
 
     @Test
-    void abandonedWalFollowsTheSegmentThatReplacesIt() {
+    void abandoned_wal_follows_the_segment_that_replaces_it() {
         Scenario s = rejoined(Variant.PRODUCTION);
         long fork = s.data("a").branch().forkAt();
 
@@ -119,7 +119,7 @@ class ArchiveTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"abandoned-wal-is-delivered", "unarchived-wal-is-kept"})
-    void aWrongDeliveryIsCaught(String mutant) {
+    void a_wrong_delivery_is_caught(String mutant) {
         assertThat(rejoined(Mutants.named(mutant)).broken()).contains("ArchiveStaysRestorable");
     }
 }

@@ -63,7 +63,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void aFormerSynchronousStandbyLearnsFromAMemberThatStartsLater() {
+    void a_former_synchronous_standby_learns_from_a_member_that_starts_later() {
         check(
                 STRICT,
                 s -> {
@@ -79,7 +79,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void anEmptyDcsDoesNotMakeAnAsynchronousStandbyACandidate() {
+    void an_empty_dcs_does_not_make_an_asynchronous_standby_a_candidate() {
         check(
                 STRICT,
                 s -> {
@@ -96,7 +96,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void aLaggingStandbyDoesNotLeadWhileThoseWithItsMissingCommitsCannotReachTheDcs() {
+    void a_lagging_standby_does_not_lead_while_those_with_its_missing_commits_cannot_reach_the_dcs() {
         for (Map<String, Object> mode : SYNCHRONOUS) {
             Scenario s = cluster(Variant.PRODUCTION, mode);
             Fault lag = new Fault.StopStreaming("c");
@@ -122,12 +122,12 @@ class BackInTimeTest {
     }
 
     @Test
-    void aRolledBackPrimaryDoesNotLeadWithoutItsSynchronousStandby() {
+    void a_rolled_back_primary_does_not_lead_without_its_synchronous_standby() {
         SYNCHRONOUS.forEach(mode -> rollBackWithout(mode, "a", "b"));
     }
 
     @Test
-    void aRolledBackSynchronousStandbyDoesNotLeadWithoutItsPrimary() {
+    void a_rolled_back_synchronous_standby_does_not_lead_without_its_primary() {
         SYNCHRONOUS.forEach(mode -> rollBackWithout(mode, "b", "a"));
     }
 
@@ -150,7 +150,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void aFormerPrimaryWaitsForItsSuccessorWhenTheDcsIsEmpty() {
+    void a_former_primary_waits_for_its_successor_when_the_dcs_is_empty() {
         Scenario s = cluster(Variant.PRODUCTION, STRICT);
         s.happens(off("a"));
         s.await("the failover", () -> s.postgres("b").isWritable());
@@ -167,7 +167,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void aFormerPrimaryWithAnotherDcsDoesNotLeadAgain() {
+    void a_former_primary_with_another_dcs_does_not_lead_again() {
         check(
                 STRICT,
                 s -> {
@@ -182,7 +182,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void aStandbyWithAnotherDcsIsNotPromoted() {
+    void a_standby_with_another_dcs_is_not_promoted() {
         check(
                 STRICT,
                 s -> {
@@ -196,7 +196,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void aPrimaryWhoseDiskWasRolledBackDoesNotLead() {
+    void a_primary_whose_disk_was_rolled_back_does_not_lead() {
         for (int secondsOff : List.of(2, 2 * Scenario.TTL)) {
             check(
                     QUORUM,
@@ -217,7 +217,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void aRestoredConfigurationIsReplacedWithTheLatest() {
+    void a_restored_configuration_is_replaced_with_the_latest() {
         Scenario s = cluster(Variant.PRODUCTION, STRICT);
         s.happens(new Fault.BackUpStore(), new Fault.Configure("maximum_lag_on_failover", 12345));
         s.pass(CYCLES);
@@ -231,7 +231,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void aColdStartWithACurrentDcsNeedsNoParticularHost() {
+    void a_cold_start_with_a_current_dcs_needs_no_particular_host() {
         for (Map<String, Object> mode : List.of(Map.<String, Object>of(), STRICT, QUORUM)) {
             for (Fault lost : ALL_OFF) {
                 Scenario s = cluster(Variant.PRODUCTION, mode);

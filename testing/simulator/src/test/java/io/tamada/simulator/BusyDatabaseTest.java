@@ -52,7 +52,7 @@ class BusyDatabaseTest {
 
     @ParameterizedTest
     @ValueSource(ints = {200, 230, 260, 290})
-    void aFormerPrimaryIsRewoundAfterTheCheckpointsOfItsSuccessor(int megabytes) {
+    void a_former_primary_is_rewound_after_the_checkpoints_of_its_successor(int megabytes) {
         write(megabytes);
         s.happens(new Fault.Isolate("a", false));
         s.pass(Duration.ofSeconds(1));
@@ -68,7 +68,7 @@ class BusyDatabaseTest {
     }
 
     @Test
-    void aLostStandbyFillsNoDisk() {
+    void a_lost_standby_fills_no_disk() {
         s.happens(new Fault.PowerOff("c"));
 
         write(3000);
@@ -79,7 +79,7 @@ class BusyDatabaseTest {
     }
 
     @Test
-    void aStandbyThatReturnsInTimeFindsItsWal() {
+    void a_standby_that_returns_in_time_finds_its_wal() {
         s.happens(new Fault.PowerOff("c"));
         write(1200);
 
@@ -89,7 +89,7 @@ class BusyDatabaseTest {
     }
 
     @Test
-    void theCandidateOfASwitchoverReplaysWhileThePrimaryServes() {
+    void the_candidate_of_a_switchover_replays_while_the_primary_serves() {
         s.postgres("b").slowReplay(40);
         write(60);
 
@@ -103,7 +103,7 @@ class BusyDatabaseTest {
     }
 
     @Test
-    void aCrashThatFollowsThePrimaryDoesNotUseUpTheMembers() {
+    void a_crash_that_follows_the_primary_does_not_use_up_the_members() {
         s.happens(new Fault.CrashPostgres("a"));
         String second = s.successorOf("a");
         s.happens(new Fault.PowerOff("a"));

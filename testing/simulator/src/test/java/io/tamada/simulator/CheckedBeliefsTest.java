@@ -78,7 +78,7 @@ class CheckedBeliefsTest {
     }
 
     @Test
-    void aStandbyIsNotPromotedOnARestoredLeaderKey() {
+    void a_standby_is_not_promoted_on_a_restored_leader_key() {
         for (Map<String, Object> mode : List.of(ASYNC, SYNC)) {
             check(
                     mode,
@@ -93,7 +93,7 @@ class CheckedBeliefsTest {
     }
 
     @Test
-    void theTruePrimaryIsWaitedForWhileItRestarts() {
+    void the_true_primary_is_waited_for_while_it_restarts() {
         check(
                 ASYNC,
                 s -> {
@@ -109,7 +109,7 @@ class CheckedBeliefsTest {
     }
 
     @Test
-    void withoutTheTruePrimaryNobodyLeadsInSynchronousMode() {
+    void without_the_true_primary_nobody_leads_in_synchronous_mode() {
         check(
                 SYNC,
                 s -> {
@@ -122,7 +122,7 @@ class CheckedBeliefsTest {
     }
 
     @Test
-    void aCrashedPrimaryIsNotStartedOnARestoredLeaderKey() {
+    void a_crashed_primary_is_not_started_on_a_restored_leader_key() {
         Variant starts =
                 TrustingMutants.replacing(
                         "superseded-primary-starts",
@@ -151,7 +151,7 @@ class CheckedBeliefsTest {
 
     /// Nothing can tell `a` that it is stale, so it leads. What `b` has must survive that.
     @Test
-    void aLaterTimelineIsNotRewoundToAStaleLeader() {
+    void a_later_timeline_is_not_rewound_to_a_stale_leader() {
         Consumer<Scenario> story =
                 s -> {
                     s.happens(
@@ -188,7 +188,7 @@ class CheckedBeliefsTest {
     }
 
     @Test
-    void theKeyIsNotReleasedUnderAPromotionThatAnEarlierAgentOrdered() {
+    void the_key_is_not_released_under_a_promotion_that_an_earlier_agent_ordered() {
         Variant releases =
                 TrustingMutants.replacing(
                         "releases-while-promoting",
@@ -215,7 +215,7 @@ class CheckedBeliefsTest {
     }
 
     @Test
-    void aCopyOfTheLeaderNeverAcceptsWrites() {
+    void a_copy_of_the_leader_never_accepts_writes() {
         check(
                 ASYNC,
                 s -> {
@@ -227,7 +227,7 @@ class CheckedBeliefsTest {
     }
 
     @Test
-    void aSwitchoverToAStandbyThatStopsStreamingIsRolledBack() {
+    void a_switchover_to_a_standby_that_stops_streaming_is_rolled_back() {
         check(
                 ASYNC,
                 s -> {
@@ -245,7 +245,7 @@ class CheckedBeliefsTest {
     }
 
     @Test
-    void aStandbyThatCommitsDidNotWaitForIsNotPromoted() {
+    void a_standby_that_commits_did_not_wait_for_is_not_promoted() {
         check(
                 Map.of(
                         "synchronous_mode",
@@ -267,7 +267,7 @@ class CheckedBeliefsTest {
     }
 
     @Test
-    void halfRewoundDataIsNotStarted() {
+    void half_rewound_data_is_not_started() {
         check(
                 ASYNC,
                 s -> {
@@ -281,7 +281,7 @@ class CheckedBeliefsTest {
     }
 
     @Test
-    void aCloneIsRepeatedAfterACrashAtAnyStep() {
+    void a_clone_is_repeated_after_a_crash_at_any_step() {
         for (int second = 0; second < 20; second += 2) {
             Scenario s = cluster(Variant.PRODUCTION, ASYNC);
             s.happens(new Fault.Reinitialize("b"));
@@ -309,7 +309,7 @@ class CheckedBeliefsTest {
     }
 
     @Test
-    void theHistoryOfAnEarlierClusterDoesNotBarTheNewOneFromLeading() {
+    void the_history_of_an_earlier_cluster_does_not_bar_the_new_one_from_leading() {
         for (Variant variant : List.of(Variant.PRODUCTION, skipping(Rule.DELETE_LEFTOVER_KEY))) {
             Scenario s = unborn(variant, Map.of("history", "[[1, 100, \"x\"], [2, 200, \"x\"]]"));
             s.startAgent("a");
@@ -324,7 +324,7 @@ class CheckedBeliefsTest {
     }
 
     @Test
-    void theServerOfAnInterruptedBootstrapIsStoppedAndReplaced() {
+    void the_server_of_an_interrupted_bootstrap_is_stopped_and_replaced() {
         for (Variant variant :
                 List.of(
                         Variant.PRODUCTION,

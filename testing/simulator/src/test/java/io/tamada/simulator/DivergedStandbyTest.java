@@ -53,7 +53,7 @@ class DivergedStandbyTest {
     }
 
     @Test
-    void aStandbyThatIsAheadOfTheWinnerDoesNotConnectToIt() {
+    void a_standby_that_is_ahead_of_the_winner_does_not_connect_to_it() {
         Scenario s = aheadOfTheWinner(Variant.PRODUCTION);
         assertThat(s.postgres("c").streamsFrom(s.postgres("b"))).isFalse();
 
@@ -62,7 +62,7 @@ class DivergedStandbyTest {
     }
 
     @Test
-    void strictModeBlocksThroughPausesAndRestartsUntilTheMemberIsReplaced() {
+    void strict_mode_blocks_through_pauses_and_restarts_until_the_member_is_replaced() {
         ConfigDocument strict =
                 ConfigDocument.of(
                         Map.of("synchronous_mode", true, "synchronous_mode_strict", true));

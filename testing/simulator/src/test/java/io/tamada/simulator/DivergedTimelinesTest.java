@@ -11,7 +11,7 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.world.Branch;
@@ -50,7 +50,7 @@ class DivergedTimelinesTest {
 
     private static boolean isDivergedAndWithoutLeader(Observation seen) {
         ClusterView view = Lies.viewOf(seen);
-        return seen.memory().rewind().isForGood()
+        return seen.memory().rewind().isUnrewindable()
                 && seen.postgres() instanceof LocalPostgres.Stopped
                 && !(seen.task() instanceof TaskView.Running)
                 && (view == null || view.isLeaderless());
@@ -96,7 +96,7 @@ class DivergedTimelinesTest {
     }
 
     @Test
-    void aFormerPrimaryWithMoreWalReplacesATimelineThatWasNeverPublished() {
+    void a_former_primary_with_more_wal_replaces_a_timeline_that_was_never_published() {
         Scenario s = cluster(Variant.PRODUCTION, true, "a", "b");
         s.happens(new Fault.CutFromPeers("b"));
         s.await("WAL that b lacks", () -> s.data("a").position() > s.data("b").position());
@@ -128,7 +128,7 @@ class DivergedTimelinesTest {
     }
 
     @Test
-    void aMemberOnAnotherBranchOfTheSameTimelineIsClonedBeforeItStreams() {
+    void a_member_on_another_branch_of_the_same_timeline_is_cloned_before_it_streams() {
         Scenario s = cluster(Variant.PRODUCTION, true, "a", "b", "c");
         losePrimary(s);
         Branch current = writeOneTimelineTwice(s);
@@ -143,7 +143,7 @@ class DivergedTimelinesTest {
     /// The agent is shut down as its promotion completes. The server acknowledges commits during
     /// the checkpoint that precedes the stop, and the timeline is never published.
     @Test
-    void aMemberShutDownRightAfterItsPromotionIsClonedWhenItsTimelineIdIsReused() {
+    void a_member_shut_down_right_after_its_promotion_is_cloned_when_its_timeline_id_is_reused() {
         Scenario s = cluster(Variant.PRODUCTION, true, "a", "b", "c");
         losePrimary(s);
         s.await("the promotion of b", () -> s.postgres("b").phase() == Phase.PROMOTING);
@@ -166,7 +166,7 @@ class DivergedTimelinesTest {
     }
 
     @Test
-    void withoutTheComparisonADivergedMemberWouldStreamWalOfTheOtherBranch() {
+    void without_the_comparison_a_diverged_member_would_stream_wal_of_the_other_branch() {
         Scenario s = cluster(Mutants.named("divergence-unseen"), true, "a", "b", "c");
         losePrimary(s);
         writeOneTimelineTwice(s);
@@ -176,7 +176,7 @@ class DivergedTimelinesTest {
     }
 
     @Test
-    void aMemberThatIgnoredTheComparisonWouldStreamWalOfTheOtherBranch() {
+    void a_member_that_ignored_the_comparison_would_stream_wal_of_the_other_branch() {
         Scenario s = cluster(Mutants.named("follows-another-branch"), false, "a", "b", "c");
         losePrimary(s);
         writeOneTimelineTwice(s);
@@ -187,7 +187,7 @@ class DivergedTimelinesTest {
     /// The leader's timeline is newer, which usually calls for `pg_rewind`. But the leader descends
     /// from the other timeline 2, and the options forbid removing the data directory.
     @Test
-    void aMemberThatCanBeNeitherRewoundNorClonedWaitsForAReinitialize() {
+    void a_member_that_can_be_neither_rewound_nor_cloned_waits_for_a_reinitialize() {
         Scenario s = cluster(Variant.PRODUCTION, false, "a", "b", "c");
         losePrimary(s);
         Branch lost = promoteInIsolation(s);
@@ -201,7 +201,7 @@ class DivergedTimelinesTest {
 
         s.ends(new Fault.PowerOff("b"));
         DecisionLog.Entry refusal = s.awaitDecision("b", Rule.DIVERGED_FOR_GOOD);
-        assertThat(Problems.of(refusal.seen(), refusal.step().memory()))
+        assertThat(LocalProblems.of(refusal.seen(), refusal.step().memory()))
                 .asString()
                 .contains("tamadactl reinit");
         s.passTtls(3);
@@ -246,7 +246,7 @@ class DivergedTimelinesTest {
     }
 
     @Test
-    void aDivergedMemberStaysDownWhileNoLeaderIsKnown() {
+    void a_diverged_member_stays_down_while_no_leader_is_known() {
         Scenario s = cluster(Variant.PRODUCTION, false, "a", "b", "c", "d");
         Branch current = loseDcsAndPrimaryBesideADivergedMember(s);
         assertThat(s.postgres("b").phase()).isEqualTo(Phase.DOWN);
@@ -264,7 +264,7 @@ class DivergedTimelinesTest {
     }
 
     @Test
-    void aDivergedMemberThatStartedWouldMakeItsBranchTheClustersHistory() {
+    void a_diverged_member_that_started_would_make_its_branch_the_clusters_history() {
         Scenario s = cluster(STARTS_DIVERGED_SERVER, false, "a", "b", "c", "d");
         Branch current = loseDcsAndPrimaryBesideADivergedMember(s);
         assertThat(s.data(s.primary()).branch().lineage()).doesNotContain(current);
@@ -273,7 +273,7 @@ class DivergedTimelinesTest {
 
     /// `b` is only partitioned, so it runs as a standby by the time it learns that it has diverged.
     @Test
-    void aCascadingStandbyBypassesADivergedMember() {
+    void a_cascading_standby_bypasses_a_diverged_member() {
         Scenario s = cluster(Variant.PRODUCTION, false, "a", "b", "c", "d");
         losePrimary(s);
         s.happens(new Fault.PowerOff("d"));

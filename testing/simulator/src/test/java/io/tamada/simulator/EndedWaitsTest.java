@@ -28,7 +28,7 @@ class EndedWaitsTest {
     }
 
     @Test
-    void aPrimaryThatLocksItsAgentOutStays() {
+    void a_primary_that_locks_its_agent_out_stays() {
         for (Fault fault : List.of(new Fault.RefuseLogin("a"), new Fault.ExhaustConnections("a"))) {
             Scenario s = cluster(Variant.PRODUCTION, QUICK, "a", "b");
             s.happens(fault);
@@ -44,7 +44,7 @@ class EndedWaitsTest {
     }
 
     @Test
-    void aHungPostmasterIsReplacedOrRestarted() {
+    void a_hung_postmaster_is_replaced_or_restarted() {
         Fault hang = new Fault.HangPostmaster("a");
         for (Scenario s :
                 List.of(
@@ -60,7 +60,7 @@ class EndedWaitsTest {
     }
 
     @Test
-    void aSmartShutdownIsCompleted() {
+    void a_smart_shutdown_is_completed() {
         Scenario s = cluster(Variant.PRODUCTION, QUICK, "a", "b");
         s.happens(new Fault.SmartShutdown("a"), new Fault.SmartShutdown("b"));
         s.passTtls(2);
@@ -72,7 +72,7 @@ class EndedWaitsTest {
     }
 
     @Test
-    void aSwitchoverWhoseShutdownHangsIsRolledBack() {
+    void a_switchover_whose_shutdown_hangs_is_rolled_back() {
         Scenario s = cluster(Variant.PRODUCTION, QUICK, "a", "b");
         s.happens(new Fault.BlockShutdown("a"), new Fault.Switchover("b"));
         s.passTtls(2);
@@ -82,7 +82,7 @@ class EndedWaitsTest {
     }
 
     @Test
-    void aStalledPromotionGivesWayWithinAMinute() {
+    void a_stalled_promotion_gives_way_within_a_minute() {
         for (Object mode : List.of(false, true, "quorum")) {
             Scenario s =
                     cluster(
@@ -108,7 +108,7 @@ class EndedWaitsTest {
     }
 
     @Test
-    void aStartThatMakesProgressIsNotKilled() {
+    void a_start_that_makes_progress_is_not_killed() {
         Scenario s = cluster(Variant.PRODUCTION, Map.of("primary_start_timeout", 1), "a", "b");
         s.happens(new Fault.SlowPostgres("a", Duration.ofMinutes(4)), new Fault.CrashPostgres("a"));
         s.await("the alarm", () -> s.alarm("a").contains("making progress"));
@@ -118,7 +118,7 @@ class EndedWaitsTest {
     }
 
     @Test
-    void aStandbyWithoutWalRaisesAnAlarm() {
+    void a_standby_without_wal_raises_an_alarm() {
         Scenario s = cluster(Variant.PRODUCTION, QUICK, "a", "b");
         s.happens(new Fault.StopStreaming("b"));
         s.passTtls(2);
@@ -132,7 +132,7 @@ class EndedWaitsTest {
     }
 
     @Test
-    void aCascadingStandbyBypassesASourceWithoutWalAndReturnsToIt() {
+    void a_cascading_standby_bypasses_a_source_without_wal_and_returns_to_it() {
         Scenario s =
                 Scenario.of(
                         Variant.PRODUCTION,
@@ -152,7 +152,7 @@ class EndedWaitsTest {
     }
 
     @Test
-    void aStandbyKeepsStreamingFromAPrimaryWhoseKeysHaveExpired() {
+    void a_standby_keeps_streaming_from_a_primary_whose_keys_have_expired() {
         Scenario s = cluster(Variant.PRODUCTION, Map.of("failsafe_mode", true), "a", "b");
         s.happens(new Fault.CutFromStore("a", Fault.Direction.BOTH));
         s.passTtls(3);
@@ -163,7 +163,7 @@ class EndedWaitsTest {
     }
 
     @Test
-    void anIdleLeaderAsksForConsentWithinOneCycleAndOneTimeout() {
+    void an_idle_leader_asks_for_consent_within_one_cycle_and_one_timeout() {
         for (int phase = 0; phase < 10; phase += 2) {
             Scenario s =
                     cluster(

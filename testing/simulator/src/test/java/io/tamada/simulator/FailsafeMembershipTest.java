@@ -153,7 +153,7 @@ class FailsafeMembershipTest {
     }
 
     @Test
-    void aPrimaryOfTwoNeedsTheConsentOfTheMemberItHasJustListed() {
+    void a_primary_of_two_needs_the_consent_of_the_member_it_has_just_listed() {
         Scenario s = partitionAfterSecondMemberRejoins(Variant.PRODUCTION);
         assertThat(askedForConsent(s)).containsExactly("b");
         assertThat(s.decisions("a", Rule.LEADS_BY_CONSENT)).isEmpty();
@@ -163,7 +163,7 @@ class FailsafeMembershipTest {
     }
 
     @Test
-    void aStaleListOfOneWouldCauseSplitBrain() {
+    void a_stale_list_of_one_would_cause_split_brain() {
         Scenario s = partitionAfterSecondMemberRejoins(STALE_LIST);
         assertThat(askedForConsent(s)).isEmpty();
         assertThat(s.broken()).contains("OneWritablePrimary");
@@ -186,7 +186,7 @@ class FailsafeMembershipTest {
     }
 
     @Test
-    void aPrimaryNeedsAMajorityOfTheListItHasJustWritten() {
+    void a_primary_needs_a_majority_of_the_list_it_has_just_written() {
         Scenario s = partitionAfterQuorumGrows(Variant.PRODUCTION);
         assertThat(askedForConsent(s)).containsExactly("b", "c", "d", "e");
         assertThat(s.decisions("a", Rule.LEADS_BY_CONSENT)).isEmpty();
@@ -196,7 +196,7 @@ class FailsafeMembershipTest {
     }
 
     @Test
-    void aMajorityOfAStaleListWouldCauseSplitBrain() {
+    void a_majority_of_a_stale_list_would_cause_split_brain() {
         Scenario s = partitionAfterQuorumGrows(STALE_LIST);
         assertThat(askedForConsent(s)).containsExactly("b", "c");
         assertThat(s.broken()).contains("OneWritablePrimary");
@@ -217,7 +217,7 @@ class FailsafeMembershipTest {
     }
 
     @Test
-    void aMemberThatWasJustListedLeavesTheLeaseFreeWhileItsConsentLasts() {
+    void a_member_that_was_just_listed_leaves_the_lease_free_while_its_consent_lasts() {
         Scenario s = partitionAfterConsent(Variant.PRODUCTION);
         assertThat(askedForConsent(s)).containsExactly("b", "c");
         s.await("the primary to stop", () -> !s.postgres("a").isWritable());
@@ -229,7 +229,7 @@ class FailsafeMembershipTest {
     }
 
     @Test
-    void aMemberThatWasNotAskedWouldTakeTheLeaseWhileThePrimaryCommits() {
+    void a_member_that_was_not_asked_would_take_the_lease_while_the_primary_commits() {
         Scenario s = partitionAfterConsent(STALE_LIST);
         assertThat(askedForConsent(s)).containsExactly("b");
         s.passTtls(1);
@@ -252,7 +252,7 @@ class FailsafeMembershipTest {
     }
 
     @Test
-    void aCandidateDoesNotWaitForAMemberThatIsNotListed() {
+    void a_candidate_does_not_wait_for_a_member_that_is_not_listed() {
         Scenario s = losePrimaryWhileBestCandidateIsUnlisted(Variant.PRODUCTION);
         assertThat(s.primary()).isEqualTo("b");
         assertThat(s.decisions("b", Rule.NOT_THE_HEALTHIEST)).isEmpty();
@@ -265,14 +265,14 @@ class FailsafeMembershipTest {
     }
 
     @Test
-    void waitingForAMemberThatIsNotListedWouldDelayTheFailover() {
+    void waiting_for_a_member_that_is_not_listed_would_delay_the_failover() {
         Scenario s = losePrimaryWhileBestCandidateIsUnlisted(DEFERS_TO_UNLISTED_MEMBER);
         assertThat(s.decisions("b", Rule.NOT_THE_HEALTHIEST).getLast().step().says())
                 .contains("c has equally tolerable WAL position and priority 2");
     }
 
     @Test
-    void anUnlistedMemberReplacesUnusableDataOnlyWhenTheOperatorTurnsFailsafeOff() {
+    void an_unlisted_member_replaces_unusable_data_only_when_the_operator_turns_failsafe_off() {
         Scenario s = cluster(Variant.PRODUCTION, true, "a", "b");
         dropFromList(s, "b");
         s.awaitSamePosition("a", "b");

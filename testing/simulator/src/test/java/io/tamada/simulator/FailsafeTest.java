@@ -20,7 +20,7 @@ class FailsafeTest {
     }
 
     @Test
-    void aMajorityKeepsThePrimaryThroughAStoreOutageWithADeadMember() {
+    void a_majority_keeps_the_primary_through_a_store_outage_with_a_dead_member() {
         Scenario s = cluster("quorum");
         String before = s.primary();
         s.happens(new Fault.PowerOff(s.standbys().getFirst()), new Fault.SilentStore());
@@ -33,7 +33,7 @@ class FailsafeTest {
     }
 
     @Test
-    void whereAllHaveToConsentADeadMemberStopsThePrimary() {
+    void where_all_have_to_consent_a_dead_member_stops_the_primary() {
         Scenario s = cluster(true);
         s.happens(new Fault.PowerOff(s.standbys().getFirst()), new Fault.SilentStore());
         s.passTtls(2);
@@ -50,7 +50,7 @@ class FailsafeTest {
     }
 
     @Test
-    void whoSeesTheStoreButHasNoVotesDoesNotTakeOver() {
+    void who_sees_the_store_but_has_no_votes_does_not_take_over() {
         Scenario s = cluster("quorum");
         String before = s.primary();
         storeIsWithOneStandby(s);
@@ -59,14 +59,14 @@ class FailsafeTest {
     }
 
     @Test
-    void theLeaseAloneWouldMakeTwoPrimaries() {
+    void the_lease_alone_would_make_two_primaries() {
         Scenario s = cluster("quorum", Mutants.named("lease-without-votes"));
         storeIsWithOneStandby(s);
         assertThat(s.broken()).contains("OneWritablePrimary");
     }
 
     @Test
-    void aPrimaryThatIsAloneIsReplaced() {
+    void a_primary_that_is_alone_is_replaced() {
         Scenario s = cluster("quorum");
         String before = s.primary();
         s.happens(new Fault.Isolate(before, false));
@@ -77,7 +77,7 @@ class FailsafeTest {
     }
 
     @Test
-    void aClusterThatWasOffAsAWholeStartsWithoutWaitingForVotes() {
+    void a_cluster_that_was_off_as_a_whole_starts_without_waiting_for_votes() {
         Scenario s = cluster("quorum");
         s.members().forEach(name -> s.happens(new Fault.PowerOff(name)));
         s.passTtls(3);

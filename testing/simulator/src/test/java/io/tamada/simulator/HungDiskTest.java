@@ -11,7 +11,7 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import io.tamada.ha.time.Deadline;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +39,7 @@ class HungDiskTest implements Variant {
 
     @ParameterizedTest
     @MethodSource("calls")
-    void anotherMemberTakesOver(int calls) {
+    void another_member_takes_over(int calls) {
         Scenario s =
                 Scenario.of(
                         this,
@@ -83,7 +83,7 @@ class HungDiskTest implements Variant {
             return server;
         }
         wrapped = true;
-        return new RelayedPostgres(server) {
+        return new ForwardingPostgresControl(server) {
             private @Nullable StorageFault storageFault() {
                 return callsLeft == null
                         ? null

@@ -37,7 +37,7 @@ class LateWritesTest {
     }
 
     @Test
-    void aStandbyGivesBackAKeyThatItGetsAfterAnotherMemberHasLed() {
+    void a_standby_gives_back_a_key_that_it_gets_after_another_member_has_led() {
         Fault early = new Fault.LateWrite("b", "leader", true);
         Fault late = new Fault.LateWrite("c", "leader", true);
         holdBothRequests(early, late);
@@ -59,7 +59,7 @@ class LateWritesTest {
     }
 
     @Test
-    void aStandbyThatGetsTheKeyLateRunsAgainWithoutARestart() {
+    void a_standby_that_gets_the_key_late_runs_again_without_a_restart() {
         Fault late = new Fault.LateWrite("b", "leader", true);
         holdBothRequests(late, new Fault.LateWrite("c", "leader", true));
         s.happens(new Fault.PowerOff("a"));
@@ -75,7 +75,7 @@ class LateWritesTest {
     }
 
     @Test
-    void aLateStatusDoesNotAdmitAStandbyThatIsTooFarBehind() {
+    void a_late_status_does_not_admit_a_standby_that_is_too_far_behind() {
         Scenario async =
                 Scenario.of(
                         Variant.PRODUCTION,
@@ -101,7 +101,7 @@ class LateWritesTest {
     }
 
     @Test
-    void aLateReservationDoesNotMakeTwoPromotionsShareANumber() {
+    void a_late_reservation_does_not_make_two_promotions_share_a_number() {
         Fault late = new Fault.LateWrite("b", "status", true);
         Fault slower = new Fault.CutFromStore("c", Fault.Direction.BOTH);
         s.happens(late, slower);

@@ -45,7 +45,7 @@ class LogicalSlotsTest {
     }
 
     @Test
-    void aConsumerThatIsAwayDuringASwitchoverResumesWhereItWas() {
+    void a_consumer_that_is_away_during_a_switchover_resumes_where_it_was() {
         assertCatches(
                 "copy-overtakes-consumer",
                 "ConsumerSkipsNothing",
@@ -61,7 +61,7 @@ class LogicalSlotsTest {
     }
 
     @Test
-    void slotsStayWhileTheirConsumersAreAway() {
+    void slots_stay_while_their_consumers_are_away() {
         assertCatches(
                 "inactive-slot-is-dropped",
                 "NeededSlotsStay",
@@ -73,7 +73,7 @@ class LogicalSlotsTest {
     }
 
     @Test
-    void copiesFollowTheOptionsOfTheSlotOnANewLeader() {
+    void copies_follow_the_options_of_the_slot_on_a_new_leader() {
         assertCatches(
                 "outdated-copy-stays",
                 "VerifiedCopiesWork",

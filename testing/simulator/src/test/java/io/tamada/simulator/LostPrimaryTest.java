@@ -22,7 +22,7 @@ class LostPrimaryTest {
         "true, false", "true, true", "true, quorum",
         "quorum, false", "quorum, true", "quorum, quorum"
     })
-    void anotherTakesOver(String synchronousMode, String failsafeMode) {
+    void another_takes_over(String synchronousMode, String failsafeMode) {
         for (int seed = 1; seed <= SEEDS; seed++) {
             Scenario s =
                     new Scenario(
@@ -48,7 +48,7 @@ class LostPrimaryTest {
     /// it starts will accept writes when it has recovered, whatever has become of the agent by
     /// then.
     @Test
-    void aPrimaryThatRecoversIsGuardedBeforeItIsWritable() {
+    void a_primary_that_recovers_is_guarded_before_it_is_writable() {
         Scenario s = new Scenario(7, Variant.PRODUCTION, Map.of());
         String before = s.primary();
         s.happens(new Fault.SlowPostgres(before, Duration.ofSeconds(Scenario.TTL * 3L)));
@@ -65,7 +65,7 @@ class LostPrimaryTest {
 
     /// The lease of its earlier agent lasts, and nobody else leads meanwhile.
     @Test
-    void aPrimaryGoesOnWhenItsNewAgentFindsTheStoreSilent() {
+    void a_primary_goes_on_when_its_new_agent_finds_the_store_silent() {
         Scenario s = new Scenario(7, Variant.PRODUCTION, Map.of());
         String leader = s.primary();
         s.happensFor(Duration.ofSeconds(2), new Fault.KillAgent(leader));
@@ -78,7 +78,7 @@ class LostPrimaryTest {
 
     /// The order to promote outlives the agent that gave it.
     @Test
-    void aServerThatMayStillBePromotedIsGuarded() {
+    void a_server_that_may_still_be_promoted_is_guarded() {
         Scenario s = new Scenario(7, Variant.PRODUCTION, Map.of());
         String lost = s.primary();
         s.members()

@@ -15,7 +15,7 @@ class LostSuccessorTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2, 5, 10, 20, 50, 100, 200, 500, 1000})
-    void whatItAcknowledgedIsNotLost(int millisBeforeSilence) {
+    void what_it_acknowledged_is_not_lost(int millisBeforeSilence) {
         Scenario s = new Scenario(3, Variant.PRODUCTION, Map.of("synchronous_mode", "quorum"));
         String first = s.primary();
         s.happensFor(Duration.ofSeconds(4 * Scenario.TTL), new Fault.PowerOff(first));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.ha.model.TimelineOrigin;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.port.PostgresControl;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import io.tamada.simulator.fault.Fault;
 import io.tamada.simulator.world.Branch;
 import java.time.Duration;
@@ -37,7 +37,7 @@ class ManualPromotionTest {
 
                 @Override
                 public PostgresControl postgres(PostgresControl server) {
-                    return new RelayedPostgres(server) {
+                    return new ForwardingPostgresControl(server) {
                         @Override
                         public void storeTimelineOrigin(TimelineOrigin origin) {}
                     };
@@ -82,7 +82,7 @@ class ManualPromotionTest {
         "on,true,false",
         "quorum,false,true"
     })
-    void theLeadersBranchContinuesAfterARestartAndTheOtherIsKept(
+    void the_leaders_branch_continues_after_a_restart_and_the_other_is_kept(
             String mode, boolean clean, boolean agentRuns) {
         Scenario s = cluster(Variant.PRODUCTION, mode, "a", "b");
         if (!agentRuns) {
@@ -102,7 +102,7 @@ class ManualPromotionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"off", "on", "quorum"})
-    void itDoesNotBlockAFailover(String mode) {
+    void it_does_not_block_a_failover(String mode) {
         Scenario s = cluster(Variant.PRODUCTION, mode, "a", "b", "c");
         promoteB(s);
         s.happens(new Fault.PowerOff("a"));
@@ -113,7 +113,7 @@ class ManualPromotionTest {
     }
 
     @Test
-    void withoutALeaderItIsFencedUntilAnOperatorChoosesIt() {
+    void without_a_leader_it_is_fenced_until_an_operator_chooses_it() {
         Scenario s = cluster(Variant.PRODUCTION, "on", "a", "b");
         s.happens(new Fault.KillAgent("b"));
         promoteB(s);
@@ -149,7 +149,7 @@ class ManualPromotionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"off", "on", "quorum"})
-    void theLastLeaderKeepsItsRoleAfterAPromotionDuringAnOutageOfTheDcs(String mode) {
+    void the_last_leader_keeps_its_role_after_a_promotion_during_an_outage_of_the_dcs(String mode) {
         Scenario s = formerLeaderPromoted(mode);
         Branch own = s.data("a").branch();
         s.startAgent("a");
@@ -162,7 +162,7 @@ class ManualPromotionTest {
     }
 
     @Test
-    void ifAnotherMemberLeadsFirstTheLastLeadersCommitsAreKept() {
+    void if_another_member_leads_first_the_last_leaders_commits_are_kept() {
         Scenario s = formerLeaderPromoted("off");
         Branch own = s.data("a").branch();
         s.startAgent("b");
@@ -176,7 +176,7 @@ class ManualPromotionTest {
     }
 
     @Test
-    void aPromotionInAPauseIsAdopted() {
+    void a_promotion_in_a_pause_is_adopted() {
         Scenario s = cluster(Variant.PRODUCTION, "off", "a", "b");
         s.happens(new Fault.Pause());
         s.passTtls(1);
@@ -192,7 +192,7 @@ class ManualPromotionTest {
 
     @ParameterizedTest
     @CsvSource({"off,a", "on,a", "on,b"})
-    void withoutEvidenceAnOperatorChooses(String mode, String chosen) {
+    void without_evidence_an_operator_chooses(String mode, String chosen) {
         Scenario s = cluster(WITHOUT_RECORD, mode, "a", "b");
         promoteB(s);
         restartAll(s, true);
@@ -201,7 +201,7 @@ class ManualPromotionTest {
 
     /// Both branches were written under the lease.
     @Test
-    void aLeaderThatARestoredDcsBroughtBackIsNotRewound() {
+    void a_leader_that_a_restored_dcs_brought_back_is_not_rewound() {
         Scenario s = cluster(Variant.PRODUCTION, "off", "a", "b");
         s.happens(new Fault.BackUpStore(), new Fault.KillAgent("a"), new Fault.CrashPostgres("a"));
         s.passTtls(3);

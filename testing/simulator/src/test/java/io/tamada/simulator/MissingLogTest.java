@@ -13,7 +13,7 @@ class MissingLogTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void theyAreCopiedAnewOneAfterTheOther(long seed) {
+    void they_are_copied_anew_one_after_the_other(long seed) {
         Scenario s = new Scenario(seed, Variant.PRODUCTION, Map.of());
         String primary = s.primary();
         s.happens(s.standbys().stream().map(Fault.CutFromPeers::new).toArray(Fault[]::new));

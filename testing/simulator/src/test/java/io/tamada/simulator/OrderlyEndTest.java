@@ -14,7 +14,7 @@ class OrderlyEndTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void leavesNothingArmed(long seed) {
+    void leaves_nothing_armed(long seed) {
         Scenario s = new Scenario(seed, Variant.PRODUCTION, Map.of());
         String leader = s.primary();
         s.happens(new Fault.SlowNetwork(s.standbys().getFirst(), Duration.ofMillis(500)));

@@ -16,7 +16,7 @@ class OvertakenElectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theCandidateIsNotPromotedOnItsOldResult(boolean synchronous) {
+    void the_candidate_is_not_promoted_on_its_old_result(boolean synchronous) {
         Map<String, Object> settings =
                 Map.of("synchronous_mode", synchronous, "synchronous_node_count", 2);
         Scenario s =

@@ -52,7 +52,7 @@ class PromotionNearLeaseExpiryTest {
     }
 
     @Test
-    void aStandbyIsNotPromotedUnderALeaseThatIsAboutToExpire() {
+    void a_standby_is_not_promoted_under_a_lease_that_is_about_to_expire() {
         Scenario s = winnerIsDelayed(Variant.PRODUCTION);
         assertLeaseNearExpiry(s.decisions("b", Rule.LEASE_TOO_SHORT_TO_PROMOTE));
         assertThat(s.decisions("b", Rule.PROMOTE)).isEmpty();
@@ -67,7 +67,7 @@ class PromotionNearLeaseExpiryTest {
     /// `TimelineGrows` tolerates a timeline that nobody could follow, so this test compares the
     /// branches itself.
     @Test
-    void aPromotionAtTheLastMomentWouldWriteATimelineThatIsAbandoned() {
+    void a_promotion_at_the_last_moment_would_write_a_timeline_that_is_abandoned() {
         Scenario s = winnerIsDelayed(Mutants.named("promotes-at-the-last-moment"));
         assertLeaseNearExpiry(s.decisions("b", Rule.PROMOTE));
         Branch lost = s.data("b").branch();

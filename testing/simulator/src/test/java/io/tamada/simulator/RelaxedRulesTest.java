@@ -47,7 +47,7 @@ class RelaxedRulesTest {
     }
 
     @Test
-    void theVotesFindCommitsOnATimelineThatLooksUnused() {
+    void the_votes_find_commits_on_a_timeline_that_looks_unused() {
         Scenario s = lostWithUnpublishedCommits(Variant.PRODUCTION);
         assertThat(s.leaseHolder()).isEqualTo("c");
         assertThat(s.broken()).isEmpty();
@@ -76,7 +76,7 @@ class RelaxedRulesTest {
     }
 
     @Test
-    void theNoteOfAStopEndsWithTheNextLease() {
+    void the_note_of_a_stop_ends_with_the_next_lease() {
         Scenario s = leadsAgainByConsent(Variant.PRODUCTION);
         assertThat(s.decisions("b", Rule.TOO_FEW_VOTES)).isNotEmpty();
         assertThat(s.primary()).isEqualTo("a");
@@ -103,7 +103,7 @@ class RelaxedRulesTest {
     }
 
     @Test
-    void aVoterThatMayLackCommitsIsNotPromotedAlone() {
+    void a_voter_that_may_lack_commits_is_not_promoted_alone() {
         Scenario s = onlyALaggingVoterRemains(Variant.PRODUCTION);
         assertThat(s.decisions("c", Rule.PROMOTE)).isEmpty();
         assertThat(s.broken()).isEmpty();
@@ -120,7 +120,7 @@ class RelaxedRulesTest {
     /// `nofailover`, but still a voter because it has stood in for `b`. Earlier releases write such
     /// a list.
     @Test
-    void aFormerLeaderThatAFailedSuccessorHasUnlistedTakesOver() {
+    void a_former_leader_that_a_failed_successor_has_unlisted_takes_over() {
         for (Object failsafe : List.of(true, "quorum")) {
             Scenario s =
                     Scenario.of(
@@ -187,7 +187,7 @@ class RelaxedRulesTest {
     }
 
     @Test
-    void anUnlistedMemberWaitsForEveryListedOne() {
+    void an_unlisted_member_waits_for_every_listed_one() {
         Scenario s = unlistedBesideAPrimary(Variant.PRODUCTION);
         assertThat(s.decisions("b", Rule.ASK_FAILSAFE_MEMBERS)).isNotEmpty();
         assertThat(s.leaseHolder()).isNull();
@@ -197,7 +197,7 @@ class RelaxedRulesTest {
     }
 
     @Test
-    void aRollingRestartOfTheAgentsWaitsForNoVotes() {
+    void a_rolling_restart_of_the_agents_waits_for_no_votes() {
         for (Object failsafe : List.of(true, "quorum")) {
             Scenario s =
                     Scenario.of(
@@ -265,7 +265,7 @@ class RelaxedRulesTest {
     }
 
     @Test
-    void aFormerLeaderThatRespondsGoesFirstOnlyIfItIsFarAhead() {
+    void a_former_leader_that_responds_goes_first_only_if_it_is_far_ahead() {
         assertThat(leaderAfterAnOutage(Variant.PRODUCTION, 37_000_000)).isEqualTo("a");
         assertThat(leaderAfterAnOutage(Variant.PRODUCTION, 500_000)).isNotEqualTo("a");
         assertThat(leaderAfterAnOutage(Mutants.named("former-leader-passed-over"), 37_000_000))
@@ -273,7 +273,7 @@ class RelaxedRulesTest {
     }
 
     @Test
-    void aFormerLeaderThatCannotReachTheDcsIsAwaitedForOneTtl() {
+    void a_former_leader_that_cannot_reach_the_dcs_is_awaited_for_one_ttl() {
         assertThat(leaderIfLate(outage(Variant.PRODUCTION, 37_000_000), 18)).isEqualTo("a");
         assertThat(leaderIfLate(outage(Variant.PRODUCTION, 37_000_000), Scenario.TTL + 12))
                 .isNotEqualTo("a");
@@ -297,7 +297,7 @@ class RelaxedRulesTest {
     }
 
     @Test
-    void aVoterThatStillReplaysItsWalConfirmsNobody() {
+    void a_voter_that_still_replays_its_wal_confirms_nobody() {
         Scenario s = voterReplays(Variant.PRODUCTION);
 
         assertThat(s.primary()).isEqualTo("c");
@@ -321,7 +321,7 @@ class RelaxedRulesTest {
     }
 
     @Test
-    void aStandbyThatCannotLeadConfirmsNoCommitWhileAnotherCan() {
+    void a_standby_that_cannot_lead_confirms_no_commit_while_another_can() {
         Scenario s = unpromotableIsAhead(Variant.PRODUCTION);
 
         assertThat(s.primary()).isEqualTo("b");
@@ -331,7 +331,7 @@ class RelaxedRulesTest {
     }
 
     @Test
-    void theAdviceOfAnUnlistedMemberAdmitsIt() {
+    void the_advice_of_an_unlisted_member_admits_it() {
         Scenario s = unlistedBesideAPrimary(Variant.PRODUCTION);
         assertThat(s.alarm("b")).contains("that list (a)", "edit-config -s failsafe_mode=false");
 

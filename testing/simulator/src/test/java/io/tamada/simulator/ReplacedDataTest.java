@@ -50,7 +50,7 @@ class ReplacedDataTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"on", "quorum"})
-    void aStandbyThatIsReinitializedFromABackupIsNotPromoted(String mode) {
+    void a_standby_that_is_reinitialized_from_a_backup_is_not_promoted(String mode) {
         Scenario s = withOldBackup(mode);
         s.happensFor(MOMENT, new Fault.Reinitialize("b"));
         s.await("the restore", () -> s.withoutData() == 1);
@@ -61,7 +61,7 @@ class ReplacedDataTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"on", "quorum"})
-    void aBackupThatIsRestoredByHandIsNotPromotedAfterARestartEither(String mode) {
+    void a_backup_that_is_restored_by_hand_is_not_promoted_after_a_restart_either(String mode) {
         Scenario s = withOldBackup(mode);
         s.happensFor(MOMENT, new Fault.RestoreData("b", true));
         s.happens(new Fault.PowerOff("a"));
@@ -72,7 +72,7 @@ class ReplacedDataTest {
     }
 
     @Test
-    void aCopyThatKeptItsVoteWouldLoseCommits() {
+    void a_copy_that_kept_its_vote_would_lose_commits() {
         Scenario s = withOldBackup(Mutants.named("copy-keeps-its-vote"), "quorum");
         s.happensFor(MOMENT, new Fault.RestoreData("b", true));
         s.happens(new Fault.PowerOff("a"));
@@ -83,7 +83,7 @@ class ReplacedDataTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"on", "quorum"})
-    void anEarlierSnapshotOfTheDiskIsNotPromoted(String mode) {
+    void an_earlier_snapshot_of_the_disk_is_not_promoted(String mode) {
         Scenario s = withOldBackup(mode);
         s.happensFor(Duration.ofSeconds(5), new Fault.RestoreData("b", false));
         s.pass(Duration.ofSeconds(2));
@@ -94,7 +94,7 @@ class ReplacedDataTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"on", "quorum"})
-    void aCopyThatHasCaughtUpIsPromoted(String mode) {
+    void a_copy_that_has_caught_up_is_promoted(String mode) {
         Scenario s = withOldBackup(mode);
         s.happensFor(MOMENT, new Fault.RestoreData("b", true));
         s.pass(MOMENT);

@@ -58,7 +58,7 @@ class ReservedTimelinesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"quorum", "false"})
-    void itsLongerBranchDoesNotReplaceThatOfTheNextPrimary(String mode) {
+    void its_longer_branch_does_not_replace_that_of_the_next_primary(String mode) {
         Scenario s = cluster(Variant.PRODUCTION, mode);
         Branch served = loseTheSecondPrimary(s);
 
@@ -70,7 +70,7 @@ class ReservedTimelinesTest {
     }
 
     @Test
-    void withoutAnIdentityItWouldWinAndLoseAcknowledgedCommits() {
+    void without_an_identity_it_would_win_and_lose_acknowledged_commits() {
         Scenario s = cluster(UNIDENTIFIED, "quorum");
         loseTheSecondPrimary(s);
 
@@ -90,7 +90,7 @@ class ReservedTimelinesTest {
     }
 
     @Test
-    void itsVotersReplaceItThoughItsHistoryWasNeverPublished() {
+    void its_voters_replace_it_though_its_history_was_never_published() {
         Scenario s = loseItBeforeItPublishes(Variant.PRODUCTION);
 
         assertThat(s.isWrittenToSoon()).isTrue();
@@ -99,7 +99,7 @@ class ReservedTimelinesTest {
     }
 
     @Test
-    void ifTheDcsForgetsTheReservationItsDataWaitsForAnOperator() {
+    void if_the_dcs_forgets_the_reservation_its_data_waits_for_an_operator() {
         Scenario s = cluster(Variant.PRODUCTION, "false");
         s.happens(new Fault.BackUpStore());
         Fault partition = new Fault.Isolate("b", false);

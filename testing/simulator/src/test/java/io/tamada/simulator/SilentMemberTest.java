@@ -19,7 +19,7 @@ class SilentMemberTest {
     private final String third = s.standbys().getLast();
 
     @Test
-    void aMemberFollowsTheWinnerWithoutWaitingForItsOwnRequests() {
+    void a_member_follows_the_winner_without_waiting_for_its_own_requests() {
         releaseTheLease();
         Fault frozen = new Fault.FreezeAgent(successor);
         s.happens(frozen, new Fault.CutFromPeers(third));
@@ -35,7 +35,7 @@ class SilentMemberTest {
     }
 
     @Test
-    void theFormerPrimaryVotesInTheSecondRoundOfASwitchover() {
+    void the_former_primary_votes_in_the_second_round_of_a_switchover() {
         releaseTheLease();
         s.happens(new Fault.PowerOff(third));
         DecisionLog.Entry asks = s.awaitDecision(successor, Rule.ASK_PEERS);

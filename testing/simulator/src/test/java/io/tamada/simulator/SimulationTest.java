@@ -23,13 +23,13 @@ class SimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void theFirstSeedsViolateNoInvariant(long seed) {
+    void the_first_seeds_violate_no_invariant(long seed) {
         assertThat(run(seed, SHORT).violations()).isEmpty();
     }
 
     @Test
     @Tag("slow")
-    void noSeedBreaksAPromise() {
+    void no_seed_breaks_a_promise() {
         List<Verdict> failed = new ArrayList<>();
         double hours = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
@@ -61,14 +61,14 @@ class SimulationTest {
                 1795661332724L
             })
     @Tag("slow")
-    void extraSeedsViolateNoInvariant(long seed) {
+    void extra_seeds_violate_no_invariant(long seed) {
         assertThat(run(seed, 1).violations()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {3, 11, 42})
     @Tag("slow")
-    void aSeedReplaysExactly(long seed) {
+    void a_seed_replays_exactly(long seed) {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();
         Verdict one = new Simulation(seed, 3, SHORT, Variant.PRODUCTION, Story.kept(first)).run();
@@ -80,7 +80,7 @@ class SimulationTest {
 
     @Test
     @Tag("slow")
-    void tellingTheStoryChangesNothing() {
+    void telling_the_story_changes_nothing() {
         Verdict told = new Simulation(7, 3, SHORT, Variant.PRODUCTION, Story.to(_ -> {})).run();
         Verdict untold = new Simulation(7, 3, SHORT, Variant.PRODUCTION, Story.untold()).run();
         assertThat(told.fingerprint()).isEqualTo(untold.fingerprint());
@@ -97,7 +97,7 @@ class SimulationTest {
                 "promotion-waits-for-archive"
             })
     @Tag("slow")
-    void grossMutantsAreCaughtAtOnce(String name) {
+    void gross_mutants_are_caught_at_once(String name) {
         boolean caught = false;
         for (long seed = 1; seed <= 20 && !caught; seed++) {
             caught = new Simulation(seed, 0, 1, Mutants.named(name), Story.untold()).run().failed();
@@ -106,7 +106,7 @@ class SimulationTest {
     }
 
     @Test
-    void mutantsHaveNamesOfTheirOwn() {
+    void mutants_have_names_of_their_own() {
         assertThat(Mutants.all().stream().map(Variant::name))
                 .doesNotHaveDuplicates()
                 .hasSizeGreaterThanOrEqualTo(30);

@@ -25,7 +25,7 @@ class SlowArchiveTest {
     }
 
     @Test
-    void aStandbyIsPromoted() {
+    void a_standby_is_promoted() {
         Scenario s = afterPowerCut(Variant.PRODUCTION);
 
         assertThat(s.primary()).isIn("b", "c");
@@ -33,7 +33,7 @@ class SlowArchiveTest {
     }
 
     @Test
-    void nobodyLeadsIfTheArchiveHidesTheEndOfReplay() {
+    void nobody_leads_if_the_archive_hides_the_end_of_replay() {
         Scenario s = afterPowerCut(Mutants.named("archive-hides-end-of-replay"));
 
         assertThat(s.leaseHolder()).isNull();

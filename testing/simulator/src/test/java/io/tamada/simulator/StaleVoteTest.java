@@ -29,7 +29,7 @@ class StaleVoteTest {
     }
 
     @Test
-    void aVoterThatWaitsForTheDcsReportsTheCommitsSinceItsLastCycle() {
+    void a_voter_that_waits_for_the_dcs_reports_the_commits_since_its_last_cycle() {
         Scenario s = cluster(Map.of());
         s.happens(new Fault.FreezeAgent("b"), new Fault.CutFromStore("b", Direction.BOTH));
         s.pass(Duration.ofSeconds(2));
@@ -49,7 +49,7 @@ class StaleVoteTest {
     }
 
     @Test
-    void aVoterThatWaitsForTheDcsStillVotes() {
+    void a_voter_that_waits_for_the_dcs_still_votes() {
         Scenario s = cluster(Map.of());
         s.stopClients();
         s.pass(Duration.ofSeconds(5));
@@ -61,7 +61,7 @@ class StaleVoteTest {
     }
 
     @Test
-    void aWinnerThatFrozeAsItPromotedDoesNotVoteWithItsOldPosition() {
+    void a_winner_that_froze_as_it_promoted_does_not_vote_with_its_old_position() {
         Tags preferred = new Tags(Map.of("failover_priority", 2));
         Scenario s = cluster(Map.of("b", preferred, "c", new Tags(Map.of("replicatefrom", "b"))));
         s.happens(new Fault.PowerOff("a"));

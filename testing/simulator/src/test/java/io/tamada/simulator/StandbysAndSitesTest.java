@@ -46,7 +46,7 @@ class StandbysAndSitesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"on", "quorum"})
-    void aStalledStandbyIsReplacedAndComesBackAfterItHasKeptUp(String mode) {
+    void a_stalled_standby_is_replaced_and_comes_back_after_it_has_kept_up(String mode) {
         Scenario cluster = cluster("abc", mode, "prefer_remote");
         assertThat(voters(cluster)).isEqualTo("c");
         cluster.happens(new Fault.StallWal("c"));
@@ -64,7 +64,7 @@ class StandbysAndSitesTest {
 
     @ParameterizedTest
     @CsvSource({"ab, any, b", "abc, any, bc", "abc, remote_only, c"})
-    void withoutABetterStandbyCommitsKeepWaiting(String members, String crossSite, String stalled) {
+    void without_a_better_standby_commits_keep_waiting(String members, String crossSite, String stalled) {
         Scenario cluster = cluster(members, true, crossSite);
         String before = voters(cluster);
         cluster.awaitSamePosition(members.split("", 0));
@@ -77,7 +77,7 @@ class StandbysAndSitesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theReplacedStandbyIsNotPromoted(boolean mutant) {
+    void the_replaced_standby_is_not_promoted(boolean mutant) {
         Scenario cluster =
                 cluster(
                         mutant ? Mutants.named("swaps-without-key") : Variant.PRODUCTION,
@@ -100,7 +100,7 @@ class StandbysAndSitesTest {
         "quorum, prefer_remote",
         "quorum, remote_only"
     })
-    void theOtherSiteTakesOverWithAllCommits(String mode, String crossSite) {
+    void the_other_site_takes_over_with_all_commits(String mode, String crossSite) {
         Scenario cluster = cluster("abc", mode, crossSite);
         cluster.happens(new Fault.PowerOff("a"), new Fault.PowerOff("b"));
         cluster.passTtls(3);
@@ -112,7 +112,7 @@ class StandbysAndSitesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"on", "quorum"})
-    void strictModeDoesNotFallBackToAnExcludedSite(String mode) {
+    void strict_mode_does_not_fall_back_to_an_excluded_site(String mode) {
         Scenario cluster = cluster("ab", mode, "any");
         cluster.happens(
                 new Fault.Configure("synchronous_mode_strict", true),
@@ -123,7 +123,7 @@ class StandbysAndSitesTest {
     }
 
     @Test
-    void balancedTakesEachSiteInTurn() {
+    void balanced_takes_each_site_in_turn() {
         Scenario cluster = cluster("abcde", true, "balanced");
         cluster.happens(new Fault.Configure("synchronous_node_count", 3));
         cluster.passTtls(1);
@@ -131,7 +131,7 @@ class StandbysAndSitesTest {
     }
 
     @Test
-    void theLeadersSiteComesBeforeAPriority() {
+    void the_leaders_site_comes_before_a_priority() {
         Scenario cluster =
                 cluster(
                         Variant.PRODUCTION,
@@ -147,7 +147,7 @@ class StandbysAndSitesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"off", "quorum"})
-    void aSwitchoverGoesToTheRequestedSiteOrNowhere(String mode) {
+    void a_switchover_goes_to_the_requested_site_or_nowhere(String mode) {
         Scenario cluster = cluster("abcde", mode, "any");
         cluster.switchOverToSite("s9");
         cluster.passTtls(1);

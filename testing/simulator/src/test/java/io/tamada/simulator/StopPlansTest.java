@@ -23,7 +23,7 @@ class StopPlansTest {
 
     @ParameterizedTest
     @CsvSource({"production, false", "shutdown-never-escalates, true"})
-    void aBlockedShutdownEnds(String variant, boolean hangs) {
+    void a_blocked_shutdown_ends(String variant, boolean hangs) {
         Scenario s = cluster(variant, Map.of(), "a", "b", "c");
         s.happens(new Fault.BlockShutdown("b"), new Fault.Restart("b"));
         s.passTtls(20);
@@ -34,7 +34,7 @@ class StopPlansTest {
 
     @ParameterizedTest
     @CsvSource({"production, true", "senders-block-shutdown, false"})
-    void aRestartDoesNotWaitForAStalledStandby(String variant, boolean serves) {
+    void a_restart_does_not_wait_for_a_stalled_standby(String variant, boolean serves) {
         Scenario s = cluster(variant, Map.of(), "a", "b", "c");
         s.happens(new Fault.StallWal("c"), new Fault.Restart("a"));
         s.await("the shutdown", () -> s.postgres("a").phase() == Phase.STOPPING);
@@ -51,7 +51,7 @@ class StopPlansTest {
         "ends-oldest-sessions-first, false, true, BystandersStay",
         "pinned-buffer-holds-replay, true, false, ''"
     })
-    void aPromotionEndsTheSessionInItsWay(
+    void a_promotion_ends_the_session_in_its_way(
             String variant, boolean pins, boolean promoted, String broken) {
         Scenario s = cluster(variant, Map.of(), "a", "b");
         PostgresServer standby = s.postgres("b");

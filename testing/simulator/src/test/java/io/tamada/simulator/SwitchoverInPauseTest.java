@@ -14,7 +14,7 @@ class SwitchoverInPauseTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"false", "true", "quorum"})
-    void theOldPrimaryGoesOnWhenTheCandidateDoesNotTakeOver(String synchronousMode) {
+    void the_old_primary_goes_on_when_the_candidate_does_not_take_over(String synchronousMode) {
         Scenario s =
                 new Scenario(
                         8,

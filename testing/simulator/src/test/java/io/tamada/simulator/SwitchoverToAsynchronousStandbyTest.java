@@ -44,7 +44,7 @@ class SwitchoverToAsynchronousStandbyTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theCandidateBecomesSynchronousAndThenLeads(boolean paused) {
+    void the_candidate_becomes_synchronous_and_then_leads(boolean paused) {
         Scenario s = cluster(Map.of());
         if (paused) {
             s.happens(new Fault.Pause());
@@ -57,7 +57,7 @@ class SwitchoverToAsynchronousStandbyTest {
     }
 
     @Test
-    void aScheduledSwitchoverChangesNothingBeforeItsTime() {
+    void a_scheduled_switchover_changes_nothing_before_its_time() {
         Scenario s = cluster(Map.of());
         s.happens(new Fault.ScheduleSwitchover("c", Duration.ofSeconds(20)));
         s.pass(Duration.ofSeconds(15));
@@ -68,7 +68,7 @@ class SwitchoverToAsynchronousStandbyTest {
     }
 
     @Test
-    void inQuorumModeTheCandidateJoinsTheVotersFirst() {
+    void in_quorum_mode_the_candidate_joins_the_voters_first() {
         // Only b is in the leader's site.
         Scenario s =
                 cluster(
@@ -85,7 +85,7 @@ class SwitchoverToAsynchronousStandbyTest {
     }
 
     @Test
-    void aCandidateThatNeverCatchesUpHoldsUpNoCommit() {
+    void a_candidate_that_never_catches_up_holds_up_no_commit() {
         Scenario s = cluster(Map.of());
         s.happens(new Fault.StallWal("c"));
         s.pass(Duration.ofSeconds(2));
@@ -100,7 +100,7 @@ class SwitchoverToAsynchronousStandbyTest {
     }
 
     @Test
-    void aCandidateThatStallsHalfwayIsReplacedAgain() {
+    void a_candidate_that_stalls_halfway_is_replaced_again() {
         Scenario s = cluster(Map.of());
         s.happens(new Fault.Switchover("c"));
         s.awaitDecision("a", Rule.SYNC_NAMES);
@@ -112,7 +112,7 @@ class SwitchoverToAsynchronousStandbyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SYNC_NAMES", "SYNC_KEY", "HAND_OVER"})
-    void noCommitIsLostWithTheLeaderHalfway(Rule step) {
+    void no_commit_is_lost_with_the_leader_halfway(Rule step) {
         Scenario s = cluster(Map.of());
         s.writeEvery(Duration.ofMillis(50));
         s.happens(new Fault.Switchover("c"));
@@ -127,7 +127,7 @@ class SwitchoverToAsynchronousStandbyTest {
     /// The synchronous standby does not wait for a candidate that cannot win the election.
     @ParameterizedTest
     @ValueSource(strings = {"true", "quorum"})
-    void aLeaderThatIsLostBeforeTheCandidateIsSynchronousIsReplacedInTime(String mode) {
+    void a_leader_that_is_lost_before_the_candidate_is_synchronous_is_replaced_in_time(String mode) {
         Scenario s =
                 cluster(
                         Map.of("synchronous_mode", mode, "synchronous_cross_site", "prefer_local"),
@@ -144,7 +144,7 @@ class SwitchoverToAsynchronousStandbyTest {
     }
 
     @Test
-    void cancellingHalfwayLeavesOnlyTheFormerStandbySynchronous() {
+    void cancelling_halfway_leaves_only_the_former_standby_synchronous() {
         Scenario s = cluster(Map.of());
         // On an idle database, c would confirm in the same HA cycle.
         s.writeEvery(Duration.ofMillis(2));
@@ -162,7 +162,7 @@ class SwitchoverToAsynchronousStandbyTest {
     }
 
     @Test
-    void aRestartOfTheLeadersAgentHalfwayLosesNothing() {
+    void a_restart_of_the_leaders_agent_halfway_loses_nothing() {
         Scenario s = cluster(Map.of());
         s.happens(new Fault.Switchover("c"));
         s.awaitDecision("a", Rule.SYNC_NAMES);
@@ -174,7 +174,7 @@ class SwitchoverToAsynchronousStandbyTest {
     }
 
     @Test
-    void aSwitchoverToASiteMakesOneOfItsMembersSynchronous() {
+    void a_switchover_to_a_site_makes_one_of_its_members_synchronous() {
         Scenario s =
                 cluster(
                         Map.of("synchronous_mode", true, "synchronous_cross_site", "prefer_local"),
@@ -186,7 +186,7 @@ class SwitchoverToAsynchronousStandbyTest {
     }
 
     @Test
-    void theCandidateTakesThePlaceOfOneOfSeveralSynchronousStandbys() {
+    void the_candidate_takes_the_place_of_one_of_several_synchronous_standbys() {
         Tags preferred = new Tags(Map.of("sync_priority", 5));
         Scenario s =
                 Scenario.of(
@@ -205,7 +205,7 @@ class SwitchoverToAsynchronousStandbyTest {
     }
 
     @Test
-    void aCandidateThatMayNotBeSynchronousIsRefusedAtOnce() {
+    void a_candidate_that_may_not_be_synchronous_is_refused_at_once() {
         Scenario s = cluster(Map.of("nosync", true));
         s.happens(new Fault.Switchover("c"));
         s.pass(Duration.ofSeconds(12));

@@ -41,7 +41,7 @@ class UpgradeTakeoverTest {
     }
 
     @Test
-    void aPrimaryThatAPauseHasLeftWithoutItsAgentBlocksTheRollback() {
+    void a_primary_that_a_pause_has_left_without_its_agent_blocks_the_rollback() {
         cluster.happensFor(Duration.ofMinutes(1), new Fault.Pause());
         cluster.pass(Duration.ofSeconds(5));
         cluster.happens(new Fault.StopAgent("a"));
@@ -60,7 +60,7 @@ class UpgradeTakeoverTest {
 
     @ParameterizedTest
     @EnumSource(names = {"UPGRADE_ANNOUNCE", "UPGRADE_PROMOTES", "UPGRADE_RESUMES_FAILOVER"})
-    void theUpgradedDataServesAgainWhenTheWayBackIsLost(Rule step) {
+    void the_upgraded_data_serves_again_when_the_way_back_is_lost(Rule step) {
         operator.rollBack();
         cluster.awaitDecision("b", step);
         cluster.happens(new Fault.PowerOff("b"));
@@ -74,7 +74,7 @@ class UpgradeTakeoverTest {
     }
 
     @Test
-    void aRollbackStopsAPrimaryThatLocksItsAgentOut() {
+    void a_rollback_stops_a_primary_that_locks_its_agent_out() {
         cluster.happensFor(Duration.ofMinutes(1), new Fault.ExhaustConnections("a"));
         operator.rollBack();
         cluster.passTtls(3);

@@ -29,7 +29,7 @@ class VanishedLeaseTest {
     }
 
     @Test
-    void nobodyIsPromotedBesideAHolderThatIsCutOff() {
+    void nobody_is_promoted_beside_a_holder_that_is_cut_off() {
         for (int second = 0; second < 24; second += 3) {
             Scenario s = cluster(Variant.PRODUCTION, second);
             s.happens(new Fault.Isolate("a", false));
@@ -43,7 +43,7 @@ class VanishedLeaseTest {
     }
 
     @Test
-    void withoutTheWaitTwoServersAcceptWrites() {
+    void without_the_wait_two_servers_accept_writes() {
         Scenario s =
                 cluster(
                         PolicyMutant.seeing(
@@ -73,7 +73,7 @@ class VanishedLeaseTest {
     }
 
     @Test
-    void anExpiredLeaseCostsNoSecondWait() {
+    void an_expired_lease_costs_no_second_wait() {
         for (int second = 0; second < 10; second += 3) {
             Scenario s = cluster(Variant.PRODUCTION, second);
             s.happens(new Fault.PowerOff("a"));
@@ -85,7 +85,7 @@ class VanishedLeaseTest {
     }
 
     @Test
-    void aReleasedLeaseIsTakenAtOnce() {
+    void a_released_lease_is_taken_at_once() {
         for (Fault release : List.of(new Fault.Switchover("b"), new Fault.StopAgent("a"))) {
             Scenario s = cluster(Variant.PRODUCTION, 0);
             s.happens(release);
@@ -98,7 +98,7 @@ class VanishedLeaseTest {
     }
 
     @Test
-    void theHolderTakesItsKeyBackWithoutARestart() {
+    void the_holder_takes_its_key_back_without_a_restart() {
         Scenario s = cluster(Variant.PRODUCTION, 0);
         s.happens(new Fault.LoseLeaderKey(true));
         s.awaitDecision("a", Rule.RETAKE_LEASE);

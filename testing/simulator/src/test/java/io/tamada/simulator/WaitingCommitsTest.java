@@ -23,7 +23,7 @@ class WaitingCommitsTest {
     }
 
     @Test
-    void commitsGoOnBeforeTheCheckpointEnds() {
+    void commits_go_on_before_the_checkpoint_ends() {
         Scenario s = of(Variant.PRODUCTION, false);
 
         assertThat(s.isWrittenTo()).isTrue();
@@ -33,7 +33,7 @@ class WaitingCommitsTest {
     }
 
     @Test
-    void commitsKeepWaitingInStrictMode() {
+    void commits_keep_waiting_in_strict_mode() {
         assertThat(afterFailover(Variant.PRODUCTION)).isEmpty();
         assertThat(afterFailover(Mutants.named("required-waits-are-cancelled")))
                 .contains("NoConfirmedCommitLost");

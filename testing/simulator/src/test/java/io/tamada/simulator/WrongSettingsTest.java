@@ -50,7 +50,7 @@ class WrongSettingsTest {
     }
 
     @Test
-    void aRejectedSettingStaysOutAndTheOthersApply() {
+    void a_rejected_setting_stays_out_and_the_others_apply() {
         Scenario s = withoutCertificate(Variant.PRODUCTION);
 
         assertServes(s);
@@ -63,7 +63,7 @@ class WrongSettingsTest {
     }
 
     @Test
-    void aSettingThatPreventsTheStartIsTakenBack() {
+    void a_setting_that_prevents_the_start_is_taken_back() {
         assertServes(withoutMemory(Variant.PRODUCTION));
         assertThat(withoutMemory(Mutants.named("never-falls-back")).isWrittenToSoon()).isFalse();
         assertThat(withoutMemory(Mutants.named("pending-counts-as-started")).isWrittenToSoon())
@@ -71,7 +71,7 @@ class WrongSettingsTest {
     }
 
     @Test
-    void archivingAndWhatAReloadAppliesAreNotTakenBack() {
+    void archiving_and_what_a_reload_applies_are_not_taken_back() {
         Scenario s = withoutMemory(Variant.PRODUCTION);
 
         assertThat(shown(s, "archive_mode")).containsOnly("on");
@@ -88,7 +88,7 @@ class WrongSettingsTest {
     }
 
     @Test
-    void aFallbackLastsUntilTheSettingIsCorrected() {
+    void a_fallback_lasts_until_the_setting_is_corrected() {
         assertThat(shown(corrected(Variant.PRODUCTION), "shared_buffers")).containsOnly("1GB");
         assertThat(shown(corrected(Mutants.named("fallback-never-ends")), "shared_buffers"))
                 .containsOnly("128MB");
@@ -105,7 +105,7 @@ class WrongSettingsTest {
     }
 
     @Test
-    void aPassingErrorTakesNothingBack() {
+    void a_passing_error_takes_nothing_back() {
         Scenario s = afterPassingError(Variant.PRODUCTION);
 
         assertServes(s);

@@ -13,7 +13,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
 import io.tamada.testkit.internal.Eventually;
@@ -67,7 +67,7 @@ class AlarmTest {
         try (HaAgent leader = agent("a", PostgresTask.Reinitialize.class);
                 HaAgent standby = agent("b", PostgresTask.Reinitialize.class)) {
             leader.start();
-            Eventually.await("a leader", () -> leader.status().leaseEdgeNanos() != null);
+            Eventually.await("a leader", () -> leader.status().leaseExpiryNanos() != null);
             standby.start();
             Eventually.await("a standby without a task", () -> isIdleStandby(standby.status()));
 
@@ -91,7 +91,7 @@ class AlarmTest {
         try (HaAgent leader = agent("a", PostgresTask.Clone.class);
                 HaAgent standby = agent("b", PostgresTask.Clone.class)) {
             leader.start();
-            Eventually.await("a leader", () -> leader.status().leaseEdgeNanos() != null);
+            Eventually.await("a leader", () -> leader.status().leaseExpiryNanos() != null);
             standby.start();
 
             Eventually.await("an alarm", () -> standby.status().alarm() != null);
@@ -107,7 +107,7 @@ class AlarmTest {
                         .map(name -> AlarmCode.OTHER.finding(name, ""))
                         .toList();
         PostgresControl server =
-                new RelayedPostgres(new IdlePostgres()) {
+                new ForwardingPostgresControl(new IdlePostgres()) {
                     @Override
                     public List<Finding> currentProblems() {
                         return problems;
@@ -115,7 +115,7 @@ class AlarmTest {
                 };
         try (HaAgent leader = agent("a", server)) {
             leader.start();
-            Eventually.await("a leader", () -> leader.status().leaseEdgeNanos() != null);
+            Eventually.await("a leader", () -> leader.status().leaseExpiryNanos() != null);
             assertThat(leader.status().alarm())
                     .isEqualTo("work_mem; jit; no_such; and 2 more in the log");
         }

@@ -60,7 +60,7 @@ class BrokenPartsTest {
         Eventually.await(
                 "it leads",
                 () ->
-                        agent.status().leaseEdgeNanos() != null
+                        agent.status().leaseExpiryNanos() != null
                                 && agent.status().postgres() instanceof LocalPostgres.Primary);
     }
 

@@ -25,13 +25,13 @@ class BrokenStoresTest {
                     DcsContract.Watching.class);
 
     @Test
-    void aStoreWithoutAFlawPasses() throws Exception {
+    void a_store_without_a_flaw_passes() throws Exception {
         assertThat(firstFailure(Flaw.NONE)).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void theContractRejects(Flaw flaw) throws Exception {
+    void the_contract_rejects(Flaw flaw) throws Exception {
         assertThat(firstFailure(flaw)).isPresent();
     }
 

@@ -30,7 +30,7 @@ class CertificatesAtLimitTest {
     private static final byte[] ALGORITHM = Der.sequence(Der.objectIdentifier("2a8648ce3d040302"));
 
     @Test
-    void worksWithTheLaunchersStackAndHeap(@TempDir Path directory) throws Exception {
+    void works_with_the_launchers_stack_and_heap(@TempDir Path directory) throws Exception {
         Certificates authority = Certificates.authority(directory.resolve("pki"));
         Files.copy(authority.sign("a", "127.0.0.1").certificate(), directory.resolve("a.crt"));
 
@@ -46,24 +46,24 @@ class CertificatesAtLimitTest {
 
         Files.writeString(file, pem("X509 CRL", list(issuer, 120_000, serial)));
         assertThat(Files.size(file)).isBetween(3_500_000L, (long) Input.BYTES_MAX);
-        assertThat(RevocationLists.revoke(file, server)).isTrue();
+        assertThat(RevocationLists.isRevokedByFile(file, server)).isTrue();
         Files.write(file, list(issuer, 175_000, serial));
-        assertThat(RevocationLists.revoke(file, server)).isTrue();
+        assertThat(RevocationLists.isRevokedByFile(file, server)).isTrue();
         Files.write(file, list(issuer, 1, serial.add(BigInteger.ONE)));
         Files.write(file, list(issuer, 1, serial), StandardOpenOption.APPEND);
-        assertThat(RevocationLists.revoke(file, server)).isTrue();
+        assertThat(RevocationLists.isRevokedByFile(file, server)).isTrue();
         Files.writeString(
                 file,
                 pem("X509 CRL", list(issuer, 1, serial.add(BigInteger.ONE)))
                         + pem("X509 CRL", list(new X500Principal("CN=other"), 1, serial)));
-        assertThat(RevocationLists.revoke(file, server)).isFalse();
+        assertThat(RevocationLists.isRevokedByFile(file, server)).isFalse();
         AtLimit.check(
                 Input.BYTES_MAX,
                 "%s",
                 List.of("-----BEGIN X509 CRL-----", "MAA=-----END X509 CRL-----", "0", "\0"),
                 text -> {
                     Files.writeString(file, text);
-                    assertThat(RevocationLists.revoke(file, server)).isFalse();
+                    assertThat(RevocationLists.isRevokedByFile(file, server)).isFalse();
                 });
 
         Files.writeString(file, bundle(server.getEncoded()));

@@ -38,7 +38,7 @@ class DcsValuesAtLimitTest {
                     "members/a", List.of("postgres://%s", "{\"conn_url\":\"postgres://%s\"}"));
 
     @Test
-    void worksWithTheLaunchersStackAndHeap(@TempDir Path directory) throws Exception {
+    void works_with_the_launchers_stack_and_heap(@TempDir Path directory) throws Exception {
         AtLimit.run(DcsValuesAtLimitTest.class, directory);
     }
 

@@ -28,7 +28,7 @@ class EarlyStatusTest {
     private final CountDownLatch looked = new CountDownLatch(1);
 
     @Test
-    void aLeaderIsKnownBeforeItsFirstTurnEnds() throws InterruptedException {
+    void a_leader_is_known_before_its_first_turn_ends() throws InterruptedException {
         try (HaAgent agent =
                 LoneAgent.builder(
                                 MemberSettings.of(
@@ -42,7 +42,7 @@ class EarlyStatusTest {
             HaStatus status = agent.status();
             looked.countDown();
             assertThat(status.postgres()).isInstanceOf(LocalPostgres.Primary.class);
-            assertThat(status.leaseEdgeNanos()).isNotNull();
+            assertThat(status.leaseExpiryNanos()).isNotNull();
         }
     }
 

@@ -22,7 +22,7 @@ class FreezerTest {
     }
 
     @Test
-    void aProcessThatHasExitedIsSkipped() throws Exception {
+    void a_process_that_has_exited_is_skipped() throws Exception {
         ProcessHandle exited = start("exit");
         Eventually.await("it exits", () -> !exited.isAlive());
         ProcessHandle running = start("exec sleep 600");
@@ -34,7 +34,7 @@ class FreezerTest {
 
     /// A suspended postmaster does not reap a backend that has just exited.
     @Test
-    void aChildThatIsNotReapedIsSkipped() throws Exception {
+    void a_child_that_is_not_reaped_is_skipped() throws Exception {
         ProcessHandle parent = start("sleep 600 & wait");
         ProcessHandle child =
                 Eventually.value(
@@ -52,7 +52,7 @@ class FreezerTest {
     }
 
     @Test
-    void aProcessThatTheFirstListMissedIsSuspended() throws Exception {
+    void a_process_that_the_first_list_missed_is_suspended() throws Exception {
         ProcessHandle first = start("exec sleep 600");
         ProcessHandle late = start("exec sleep 600");
         List<List<ProcessHandle>> lists = new ArrayList<>(List.of(List.of(first)));

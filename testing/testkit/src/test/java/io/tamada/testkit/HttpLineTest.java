@@ -57,7 +57,7 @@ class HttpLineTest {
                 "HTTP/1.1 200 OK\r\nX-Index: 12\r\nContent-Length: 7\r\n\r\n{\"a\":1}",
                 "HTTP/1.1 200 OK\r\nX-Index: 12\r\nTransfer-Encoding: chunked\r\n\r\n7\r\n{\"a\":1}\r\n0\r\n\r\n"
             })
-    void aDamagedResponseIsAnAnswerOrAnUnknownOutcome(String sample) throws Exception {
+    void a_damaged_response_is_an_answer_or_an_unknown_outcome(String sample) throws Exception {
         try (HttpLine line = new HttpLine(null, TIMEOUT)) {
             Mutations.check(
                     sample.getBytes(US_ASCII),
@@ -79,7 +79,7 @@ class HttpLineTest {
     }
 
     @Test
-    void aHeaderThatIsNoNumberCountsAsAbsent() throws Exception {
+    void a_header_that_is_no_number_counts_as_absent() throws Exception {
         byte[] response = "HTTP/1.1 204 OK\r\nGood: 12\r\nBad: 1x\r\n\r\n".getBytes(US_ASCII);
         try (HttpLine line = new HttpLine(null, TIMEOUT)) {
             var answered = (HttpLine.Reply.Answered) send(line, out -> out.write(response));
@@ -89,7 +89,7 @@ class HttpLineTest {
     }
 
     @Test
-    void anOversizedBodyIsCutOff() throws Exception {
+    void an_oversized_body_is_cut_off() throws Exception {
         Response oversized =
                 out -> {
                     out.write("HTTP/1.1 200 OK\r\n\r\n".getBytes(US_ASCII));

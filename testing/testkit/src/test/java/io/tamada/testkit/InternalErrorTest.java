@@ -19,7 +19,7 @@ class InternalErrorTest {
     /// A service manager starts no agent again that ends with 1, since it has refused something.
     @Test
     @Tag("slow")
-    void itEndsWithACodeThatIsNoRefusal() throws Exception {
+    void it_ends_with_a_code_that_is_no_refusal() throws Exception {
         try (HaAgent agent =
                 LoneAgent.builder(
                                 MemberSettings.of(NAME, "http://b/patroni", "postgres://b/x"),

@@ -37,7 +37,7 @@ class JsonMutationTest {
                     "state":"running","role":"replica","version":"4.0.7","xlog_location":67108960,"timeline":2,\
                     "tags":{"failover_priority":2},"scheduled_restart":{"schedule":"2026-11-23T18:03:47+00:00"}}
                     """)
-    void aDamagedValueIsAProblemOfItsKeyAndNeverAnException(String key, String sample)
+    void a_damaged_value_is_a_problem_of_its_key_and_never_an_exception(String key, String sample)
             throws Exception {
         assertThat(problems(key, sample)).isEmpty();
         Mutations.check(

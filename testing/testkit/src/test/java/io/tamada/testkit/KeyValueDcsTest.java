@@ -190,7 +190,7 @@ class KeyValueDcsTest {
     }
 
     @Test
-    void aLateMoveThatOvertakesItsRepetitionKeepsTheLease() throws InterruptedException {
+    void a_late_move_that_overtakes_its_repetition_keeps_the_lease() throws InterruptedException {
         LeaseGrant held = granted(acquire(a, A));
         puts.add(late(Duration.ofMillis(1500)));
         assertThat(renew(a, held, SHORT)).isInstanceOf(LeaseResult.Unknown.class);
@@ -202,7 +202,7 @@ class KeyValueDcsTest {
     }
 
     @Test
-    void aMoveToASessionThatIsLostMeanwhileKeepsTheLease() throws InterruptedException {
+    void a_move_to_a_session_that_is_lost_meanwhile_keeps_the_lease() throws InterruptedException {
         LeaseGrant held = granted(acquire(a, A));
         Duration brief = Duration.ofMillis(100);
 
@@ -216,7 +216,7 @@ class KeyValueDcsTest {
     }
 
     @Test
-    void aMoveIsRefusedIfAnotherMemberTakesTheKeyMeanwhile() throws InterruptedException {
+    void a_move_is_refused_if_another_member_takes_the_key_meanwhile() throws InterruptedException {
         LeaseGrant held = granted(acquire(a, A));
         puts.add(new Fate.RequestLost());
         assertThat(renew(a, held, SHORT)).isInstanceOf(LeaseResult.Unknown.class);
@@ -231,7 +231,7 @@ class KeyValueDcsTest {
     }
 
     @Test
-    void aKeyThatHasMovedUnnoticedMovesOn() throws InterruptedException {
+    void a_key_that_has_moved_unnoticed_moves_on() throws InterruptedException {
         LeaseGrant held = granted(acquire(a, A));
         puts.add(lost());
         assertThat(renew(a, held, SHORT)).isInstanceOf(LeaseResult.Unknown.class);
@@ -242,7 +242,7 @@ class KeyValueDcsTest {
     }
 
     @Test
-    void aKeyThatHasMovedUnnoticedIsReleasedAfterAnotherChangeOfTheSession()
+    void a_key_that_has_moved_unnoticed_is_released_after_another_change_of_the_session()
             throws InterruptedException {
         LeaseGrant held = granted(acquire(a, A));
         puts.add(lost());
@@ -255,7 +255,7 @@ class KeyValueDcsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theLossOfTheNewSessionEndsTheLeaseOnlyIfTheKeyHadMoved(boolean moved)
+    void the_loss_of_the_new_session_ends_the_lease_only_if_the_key_had_moved(boolean moved)
             throws InterruptedException {
         LeaseGrant held = granted(acquire(a, A));
         puts.add(moved ? lost() : new Fate.RequestLost());

@@ -12,7 +12,7 @@ import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.PostgresTask;
 import io.tamada.ha.port.TaskProgress;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import io.tamada.ha.time.Deadline;
 import io.tamada.ha.time.SystemTime;
 import io.tamada.ha.time.TimeSource;
@@ -44,7 +44,7 @@ class LateLookTest {
     private final CountDownLatch taskEnded = new CountDownLatch(1);
 
     @Test
-    void whatWasSeenBeforeATaskEndedIsNotTakenForItsResult() {
+    void what_was_seen_before_a_task_ended_is_not_taken_for_its_result() {
         IdlePostgres server = new IdlePostgres(IdlePostgres.Work.taking(Duration.ofMillis(50)));
         try (HaAgent agent =
                 HaAgent.builder()
@@ -62,9 +62,9 @@ class LateLookTest {
             Eventually.await(
                     "a cluster is made and led, or given up",
                     () ->
-                            agent.status().leaseEdgeNanos() != null
+                            agent.status().leaseExpiryNanos() != null
                                     || agent.ended().toCompletableFuture().isDone());
-            assertThat(agent.status().leaseEdgeNanos()).isNotNull();
+            assertThat(agent.status().leaseExpiryNanos()).isNotNull();
         }
     }
 
@@ -89,7 +89,7 @@ class LateLookTest {
 
     /// A look that began during the first task ends when the task is over, and tells what was
     /// before.
-    private final class LateAnswers extends RelayedPostgres {
+    private final class LateAnswers extends ForwardingPostgresControl {
         LateAnswers(PostgresControl server) {
             super(server);
         }

@@ -25,13 +25,13 @@ class LeaseAssertionsTest {
     }
 
     @Test
-    void aLeaseThatIsLostEarlyFailsTheTest() {
+    void a_lease_that_is_lost_early_fails_the_test() {
         time.advance(TTL.minusMillis(1));
         assertThatThrownBy(this::assertViolation).hasMessage("the lease is lost");
     }
 
     @Test
-    void aLeaseThatExpiredDuringAStallAbortsTheTest() {
+    void a_lease_that_expired_during_a_stall_aborts_the_test() {
         time.advance(TTL.plusMillis(1));
         assertThatThrownBy(this::assertViolation).isInstanceOf(TestAbortedException.class);
     }

@@ -25,7 +25,7 @@ class MemberTagsTest {
     }
 
     @Test
-    void aMemberPublishesTheTagsOfTheDynamicConfigurationOverItsOwn() {
+    void a_member_publishes_the_tags_of_the_dynamic_configuration_over_its_own() {
         MemberSettings member =
                 MemberSettings.of(NAME, "http://a/patroni", "postgres://a/postgres")
                         .withTags(new Tags(Map.of("rack", "1", "zone", "a", "clonefrom", true)));
@@ -47,7 +47,7 @@ class MemberTagsTest {
     }
 
     @Test
-    void aDrainedMemberPublishesTheTagsThatPatroniKnows() {
+    void a_drained_member_publishes_the_tags_that_patroni_knows() {
         Tags tags =
                 MemberTags.effective(
                         with(Map.of("drained", true)), NAME, new Tags(Map.of("nofailover", false)));
@@ -66,7 +66,7 @@ class MemberTagsTest {
     }
 
     @Test
-    void theEndOfADrainLeavesTheOtherTags() {
+    void the_end_of_a_drain_leaves_the_other_tags() {
         ConfigDocument before = with(Map.of("nosync", true));
         ConfigDocument drained = MemberTags.changed(before, NAME, Map.of("drained", true));
         assertThat(MemberTags.drained(drained)).containsExactly(NAME);
@@ -77,7 +77,7 @@ class MemberTagsTest {
     }
 
     @Test
-    void aPriorityOverridesTheFlagInTheFile() {
+    void a_priority_overrides_the_flag_in_the_file() {
         Tags inFile = new Tags(Map.of("nofailover", false));
         assertThat(
                         MemberTags.effective(with(Map.of("failover_priority", 0)), NAME, inFile)
@@ -86,7 +86,7 @@ class MemberTagsTest {
     }
 
     @Test
-    void anInvalidValueIsReportedAndLeavesTheTagOfTheFile() {
+    void an_invalid_value_is_reported_and_leaves_the_tag_of_the_file() {
         ConfigDocument config = with(Map.of("nofailover", "perhaps"));
         assertThat(MemberTags.problems(config))
                 .containsExactly("member_tags.db.example.org.nofailover: expected true or false");

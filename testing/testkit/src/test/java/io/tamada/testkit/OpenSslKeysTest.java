@@ -48,7 +48,7 @@ class OpenSslKeysTest {
 
     @ParameterizedTest
     @CsvSource({"127.0.0.1, ip", "::1, ip", "db.example, hostname"})
-    void openSslVerifiesTheTestCertificates(String address, String kind) throws Exception {
+    void open_ssl_verifies_the_test_certificates(String address, String kind) throws Exception {
         Certificates authority = Certificates.authority(folder);
         authority.sign("ec", address);
         authority.signRsa("rsa", address);
@@ -66,7 +66,7 @@ class OpenSslKeysTest {
                 "genpkey -algorithm ed25519 -out key",
                 "genpkey -algorithm rsa-pss -pkeyopt rsa_keygen_bits:1024 -out key"
             })
-    void aKeyMatchesItsCertificate(String generate) throws Exception {
+    void a_key_matches_its_certificate(String generate) throws Exception {
         openssl(generate);
         openssl("req -x509 -subj /CN=test -key key -out certificate");
         assertThat(
@@ -87,7 +87,7 @@ class OpenSslKeysTest {
                 "ec -aes128",
                 "ec -aes256"
             })
-    void anEncryptedKeyNeedsItsPassword(String encrypt) throws Exception {
+    void an_encrypted_key_needs_its_password(String encrypt) throws Exception {
         openssl("ecparam -genkey -name prime256v1 -out plain");
         openssl(encrypt + " -in plain -out key -passout pass:" + PASSWORD);
         openssl("req -x509 -subj /CN=test -key plain -out certificate");

@@ -12,7 +12,7 @@ import io.tamada.ha.model.MemberSettings;
 import io.tamada.ha.model.PendingRestart;
 import io.tamada.ha.model.internal.StoredRecords;
 import io.tamada.ha.port.internal.RecordStorage;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import io.tamada.testkit.internal.Eventually;
 import io.tamada.testkit.internal.IdlePostgres;
 import java.time.Duration;
@@ -37,7 +37,7 @@ class OwnPostgresControlTest {
                     Duration.ZERO);
 
     @Test
-    void whatTheControlDoesNotImplementIsUnknown() {
+    void what_the_control_does_not_implement_is_unknown() {
         try (HaAgent agent = builder.build()) {
             agent.start();
             Eventually.await("a running server", () -> agent.status().postgres().isUp());
@@ -48,7 +48,7 @@ class OwnPostgresControlTest {
     }
 
     @Test
-    void theControlConfirmsTheConfigurationAndStoresTheRecords() {
+    void the_control_confirms_the_configuration_and_stores_the_records() {
         try (HaAgent agent = builder.postgres(new Complete()).build()) {
             agent.start();
             Eventually.await("the confirmation", () -> agent.hasApplied(agent.status()));
@@ -59,7 +59,7 @@ class OwnPostgresControlTest {
     }
 
     @Test
-    void anEmptyDcsGetsTheSavedConfigurationAndNotThatOfTheProgram() {
+    void an_empty_dcs_gets_the_saved_configuration_and_not_that_of_the_program() {
         ConfigDocument edited = ConfigDocument.of(Map.of("synchronous_mode", true));
         saved = Optional.of(edited);
         try (HaAgent agent = builder.postgres(new Complete()).build()) {
@@ -76,7 +76,7 @@ class OwnPostgresControlTest {
         return view == null || view.config() == null ? null : view.config().value();
     }
 
-    private final class Complete extends RelayedPostgres {
+    private final class Complete extends ForwardingPostgresControl {
 
         Complete() {
             super(new IdlePostgres(IdlePostgres.Work.taking(Duration.ZERO)));
@@ -101,7 +101,7 @@ class OwnPostgresControlTest {
                 }
 
                 @Override
-                public void keep(StoredRecords records) {
+                public void save(StoredRecords records) {
                     kept.add(records);
                 }
 
@@ -111,7 +111,7 @@ class OwnPostgresControlTest {
                 }
 
                 @Override
-                public void keepConfig(Supplier<@Nullable ConfigDocument> config) {
+                public void startSavingConfig(Supplier<@Nullable ConfigDocument> config) {
                     toSave = config;
                 }
             };

@@ -49,7 +49,7 @@ class PemFilesTest {
     }
 
     @Test
-    void aKeyIsTheSameInEveryForm() throws IOException {
+    void a_key_is_the_same_in_every_form() throws IOException {
         PrivateKey key = PemFiles.privateKey(rsa.key(), null);
         assertThat(PemFiles.privateKey(authority.oldRsaKey("rsa"), null)).isEqualTo(key);
         assertThat(PemFiles.privateKey(authority.encryptedKey("rsa", "geheim"), "geheim"))
@@ -61,7 +61,7 @@ class PemFilesTest {
     }
 
     @Test
-    void aKeyBelongsToItsOwnCertificateAlone() throws Exception {
+    void a_key_belongs_to_its_own_certificate_alone() throws Exception {
         Path otherKey = authority.sign("other", "127.0.0.1").key();
         assertThat(TlsManagers.keyManager(rsa.certificate(), rsa.key(), null)).isNotNull();
         assertThat(TlsManagers.keyManager(curve.certificate(), curve.key(), null)).isNotNull();
@@ -73,7 +73,7 @@ class PemFilesTest {
     }
 
     @Test
-    void aDamagedFileIsRejectedByName() throws Exception {
+    void a_damaged_file_is_rejected_by_name() throws Exception {
         Path oldCurve = Files.writeString(folder.resolve("sample.key"), OLD_EC_KEY);
         for (Path sample :
                 List.of(
@@ -120,7 +120,7 @@ class PemFilesTest {
     }
 
     @Test
-    void aHugeFileIsNotReadToItsEnd() throws IOException {
+    void a_huge_file_is_not_read_to_its_end() throws IOException {
         Path huge = folder.resolve("huge.pem");
         try (RandomAccessFile sparse = new RandomAccessFile(huge.toFile(), "rw")) {
             sparse.setLength(3L << 30);
@@ -130,7 +130,7 @@ class PemFilesTest {
     }
 
     @Test
-    void whatCannotBeUsedIsNamed() throws IOException {
+    void what_cannot_be_used_is_named() throws IOException {
         assertThatThrownBy(() -> PemFiles.certificates(folder.resolve("none")))
                 .isInstanceOf(NoSuchFileException.class);
         assertThatThrownBy(() -> PemFiles.certificates(rsa.key()))

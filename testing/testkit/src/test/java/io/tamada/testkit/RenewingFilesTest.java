@@ -27,7 +27,7 @@ class RenewingFilesTest {
     }
 
     @Test
-    void thePreviousValueStaysUntilTheFilesAreUsableAgain() throws IOException {
+    void the_previous_value_stays_until_the_files_are_usable_again() throws IOException {
         Path file = Files.writeString(folder.resolve("file"), "one.");
         FileTime modified = Files.getLastModifiedTime(file);
         RenewingFiles<String> value = new RenewingFiles<>(List.of(file), () -> load(file));
@@ -46,7 +46,7 @@ class RenewingFilesTest {
     }
 
     @Test
-    void theFilesAreCheckedOnceInAnInterval() throws IOException {
+    void the_files_are_checked_once_in_an_interval() throws IOException {
         Path file = Files.writeString(folder.resolve("file"), "one.");
         ManualTime time = new ManualTime();
         Duration interval = Duration.ofSeconds(5);

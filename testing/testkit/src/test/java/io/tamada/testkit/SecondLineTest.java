@@ -92,7 +92,7 @@ class SecondLineTest {
             agent.start();
             Eventually.await(
                     "it leads",
-                    () -> agent.status().leaseEdgeNanos() != null && server.isWritable());
+                    () -> agent.status().leaseExpiryNanos() != null && server.isWritable());
         }
     }
 

@@ -26,7 +26,7 @@ import io.tamada.ha.model.internal.SettingValues;
 import io.tamada.operations.config.ConfigMerge;
 import io.tamada.operations.config.ConfigPlan;
 import io.tamada.operations.config.ConfigPlan.Kind;
-import io.tamada.operations.config.Refusals;
+import io.tamada.operations.config.ConfigRefusalText;
 import io.tamada.operations.config.TrialResult;
 import io.tamada.operations.plan.internal.Plan;
 import java.util.ArrayList;
@@ -169,12 +169,12 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
         String problems =
                 invalid.isEmpty() && trial != ConfigTrial.NONE
                         ? plan.problems()
-                        : Refusals.of(invalid);
+                        : ConfigRefusalText.of(invalid);
         if (!problems.isEmpty()) {
             throw new InvalidRequest(Reason.INVALID_CONFIG, problems);
         }
         plan.lines(Kind.NEEDS_CONFIRMATION).forEach(access.progress()::warning);
-        new ConfigPast(access).mark();
+        new ConfigHistoryReader(access).recordCurrent();
         return store(plan, false);
     }
 
@@ -207,7 +207,7 @@ public record ConfigEdit(ClusterAccess access, ConfigTrial trial) {
                 news.removeAll(confirmed.accepted().basis());
                 if (!news.isEmpty()) {
                     return Results.refused(
-                            Reason.CONFLICT, Plan.CHANGED + " (" + Refusals.of(news) + ")");
+                            Reason.CONFLICT, Plan.CHANGED + " (" + ConfigRefusalText.of(news) + ")");
                 }
             }
             switch (access.dcs()

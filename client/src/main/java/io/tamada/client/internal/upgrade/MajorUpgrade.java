@@ -85,9 +85,9 @@ public final class MajorUpgrade {
             List<Optional<RestReply>> replies =
                     MemberFacts.concurrently(members, member -> check(member, options));
             for (int i = 0; i < members.size(); i++) {
-                planning.answered(members.get(i).name(), replies.get(i).orElse(null));
+                planning.addResponse(members.get(i).name(), replies.get(i).orElse(null));
             }
-            planning.assign();
+            planning.assignRoles();
         }
         planner = planning;
         return planning.summary();
@@ -119,7 +119,7 @@ public final class MajorUpgrade {
                                     Collectors.joining("; ", "The upgrade is not possible: ", "")));
         }
         GroupView now = access.dcs().read();
-        if (!checked.describes(now)) {
+        if (!checked.isStillValidFor(now)) {
             throw new InvalidRequest(
                     Reason.CONFLICT,
                     "The cluster has changed since the check; run the command again");
@@ -139,7 +139,7 @@ public final class MajorUpgrade {
 
         UpgradeRecord record =
                 UpgradeRecord.of(checked.plan(ID.format(access.time().wall())))
-                        .advising(checked.afterwards());
+                        .withAdvice(checked.tasksAfterUpgrade());
         return switch (access.dcs()
                 .write(UpgradeCodec.encode(record), UpgradeCodec.unchanged(now.view()))) {
             case WriteResult.Applied _ ->
@@ -192,7 +192,7 @@ public final class MajorUpgrade {
                                                         member.progress(), group.state(member));
                                 members.put(
                                         name.value(),
-                                        Stream.of(UpgradeWatch.reached(record, name), now)
+                                        Stream.of(UpgradeWatch.memberProgress(record, name), now)
                                                 .filter(text -> !text.isEmpty())
                                                 .collect(Collectors.joining("; ")));
                             });

@@ -116,7 +116,7 @@ final class UpgradePlanner {
     }
 
     /// Adds a member's response to `POST /upgrade`; null if it runs Patroni, which is not asked.
-    void answered(MemberName name, @Nullable RestReply reply) {
+    void addResponse(MemberName name, @Nullable RestReply reply) {
         if (reply == null) {
             problem(name, "it runs Patroni", "replace it with Tamada first, or " + MANUALLY);
         } else if (reply.statusOrZero() == 404 || reply.statusOrZero() == 501) {
@@ -151,7 +151,7 @@ final class UpgradePlanner {
     }
 
     /// Decides how each member gets the new version.
-    void assign() {
+    void assignRoles() {
         MemberName leader = group.leaderName();
         MemberCheck ofLeader = leader == null ? null : checks.get(leader);
         if (leader == null || ofLeader == null) {
@@ -167,7 +167,7 @@ final class UpgradePlanner {
             roles.put(standby.name(), whyClone(standby).isEmpty() ? Role.LINK : Role.CLONE);
         }
         if (options.wayBack()) {
-            hold(standbys, ownSyncNeed(ofLeader));
+            chooseHeldStandby(standbys, ownSyncNeed(ofLeader));
         } else {
             warning(
                     CLUSTER,
@@ -224,22 +224,22 @@ final class UpgradePlanner {
         return Objects.requireNonNull(checks.get(member.name()));
     }
 
-    private static boolean streams(MemberStatus standby) {
+    private static boolean isStreaming(MemberStatus standby) {
         return "streaming".equals(standby.replicationState());
     }
 
     private String whyClone(MemberStatus standby) {
-        return streams(standby) ? check(standby).whyClone() : "it does not stream";
+        return isStreaming(standby) ? check(standby).whyClone() : "it does not stream";
     }
 
     /// Chooses the standby that keeps the old version. It prefers one that can be promoted, and
     /// that the upgraded cluster needs least for synchronous replication.
-    private void hold(List<MemberStatus> standbys, MemberCheck.SyncNeed sync) {
+    private void chooseHeldStandby(List<MemberStatus> standbys, MemberCheck.SyncNeed sync) {
         String wanted = options.held();
         MemberStatus held =
                 standbys.stream()
                         .filter(standby ->
-                                streams(standby)
+                                isStreaming(standby)
                                         && !check(standby).delayed()
                                         && (wanted == null
                                                 || standby.name().value().equals(wanted)))
@@ -333,7 +333,7 @@ final class UpgradePlanner {
 
     /// Returns the tasks after the upgrade that the members' checks have found; empty if there are
     /// none.
-    String afterwards() {
+    String tasksAfterUpgrade() {
         return checks.values().stream()
                 .flatMap(check -> check.findings().stream())
                 .filter(found -> found.code().equals(MemberCheck.AFTERWARDS))
@@ -388,7 +388,7 @@ final class UpgradePlanner {
     }
 
     /// Whether the cluster still has the members and the leader that were checked.
-    boolean describes(GroupView now) {
+    boolean isStillValidFor(GroupView now) {
         return Objects.equals(now.leaderName(), group.leaderName())
                 && now.view().members().keySet().equals(roles.keySet())
                 && Objects.equals(now.view().upgrade(), group.view().upgrade());

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class UpgradeWatch {
 
     private static final Duration POLL = Duration.ofMillis(250);
-    private static final Duration LONGEST = Duration.ofDays(1);
+    private static final Duration WAIT_MAX = Duration.ofDays(1);
 
     /// How long an unreachable DCS, a critical alarm or a cluster without members is tolerated.
     private static final Duration TROUBLE_MAX = Duration.ofMinutes(1);
@@ -40,7 +40,7 @@ final class UpgradeWatch {
     private final Map<String, String> shown = new HashMap<>();
     private boolean hasWaited;
     private @Nullable Phase phase;
-    private @Nullable Deadline troubled;
+    private @Nullable Deadline troubleDeadline;
     private OperationResult result =
             Results.unknown(
                     Reason.TIMED_OUT,
@@ -60,7 +60,7 @@ final class UpgradeWatch {
         boolean _ =
                 access.await(
                         "waiting for the agents (Ctrl-C does not cancel the operation)",
-                        LONGEST,
+                        WAIT_MAX,
                         POLL,
                         () -> hasEnded(List.of(wanted)));
         return result;
@@ -71,7 +71,7 @@ final class UpgradeWatch {
         try {
             view = access.dcs().read().view();
         } catch (ClientException.Unavailable e) {
-            return givesUp(Errors.text(e));
+            return shouldGiveUp(Errors.text(e));
         }
         UpgradeRecord record = UpgradeCodec.decode(view);
         if (record == null || !record.plan().id().equals(id)) {
@@ -93,10 +93,10 @@ final class UpgradeWatch {
         }
         hasWaited = true;
         if (view.config() != null && ClusterSettings.of(view.config().value()).paused()) {
-            return givesUp("the cluster is paused; run tamadactl resume");
+            return shouldGiveUp("the cluster is paused; run tamadactl resume");
         }
 
-        return givesUp(
+        return shouldGiveUp(
                 view.members().isEmpty()
                         ? "no agent is running"
                         : view.members().values().stream()
@@ -109,13 +109,13 @@ final class UpgradeWatch {
                                 .orElse(null));
     }
 
-    private boolean givesUp(@Nullable String trouble) {
+    private boolean shouldGiveUp(@Nullable String trouble) {
         Deadline until =
                 trouble == null
                         ? null
                         : Objects.requireNonNullElse(
-                                troubled, Deadline.after(access.time(), TROUBLE_MAX));
-        troubled = until;
+                                troubleDeadline, Deadline.after(access.time(), TROUBLE_MAX));
+        troubleDeadline = until;
         if (until == null || !until.hasPassed()) {
             return false;
         }
@@ -135,7 +135,7 @@ final class UpgradeWatch {
             access.progress().step(title(record));
         }
         for (MemberName name : record.plan().roles().keySet()) {
-            String text = reached(record, name);
+            String text = memberProgress(record, name);
             if (!text.isEmpty() && !text.equals(shown.put(name.value(), text))) {
                 access.progress().step(name + ": " + text);
             }
@@ -164,7 +164,7 @@ final class UpgradeWatch {
     }
 
     /// Describes what a member has reported; empty for nothing.
-    static String reached(UpgradeRecord record, MemberName name) {
+    static String memberProgress(UpgradeRecord record, MemberName name) {
         return switch (record.progressOf(name)) {
             case WAITING -> "";
             case PARKED -> "stopped at the shutdown checkpoint";

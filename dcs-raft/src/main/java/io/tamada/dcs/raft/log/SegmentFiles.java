@@ -37,7 +37,7 @@ final class SegmentFiles {
 
     void open() throws IOException {
         DurableFiles.createDirectories(directory);
-        NavigableMap<Long, Path> found = found();
+        NavigableMap<Long, Path> found = listFiles();
         dropUnwrittenTail(found);
         try {
             for (var file : found.entrySet()) {
@@ -54,7 +54,7 @@ final class SegmentFiles {
         }
     }
 
-    private NavigableMap<Long, Path> found() throws IOException {
+    private NavigableMap<Long, Path> listFiles() throws IOException {
         NavigableMap<Long, Path> found = new TreeMap<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             for (Path file : files) {
@@ -145,7 +145,7 @@ final class SegmentFiles {
     /// Appends entries from an index on; they are on disk after [#sync].
     void append(long index, List<byte[]> bodies) throws IOException {
         if (isEmpty() && index != firstIndex) {
-            startAnew(index);
+            restartAt(index);
         }
         if (index != lastIndex() + 1) {
             throw new CorruptLogException("entry " + index + " cannot follow " + lastIndex());
@@ -167,7 +167,7 @@ final class SegmentFiles {
     /// reappear after a restart, which is harmless.
     void truncateBefore(long firstKept) throws IOException {
         if (firstKept > lastIndex() + 1 || (firstKept > lastIndex() && !isEmpty())) {
-            startAnew(firstKept);
+            restartAt(firstKept);
             return;
         }
         discardSegmentsBefore(firstKept);
@@ -186,7 +186,7 @@ final class SegmentFiles {
     }
 
     /// Discards all entries. The next entry has this index.
-    void startAnew(long nextIndex) throws IOException {
+    void restartAt(long nextIndex) throws IOException {
         // An empty segment with the same name may exist, and is overwritten.
         if (!segments.isEmpty() && segments.getLast().firstIndex() >= nextIndex) {
             truncateAfter(nextIndex - 1);

@@ -28,27 +28,27 @@ public final class SegmentLog implements LogStorage {
     private static final System.Logger LOG = System.getLogger(SegmentLog.class.getName());
 
     private final SegmentFiles files;
-    private final Appending appending;
-    private final End end;
+    private final AppendListener appending;
+    private final LastIndexListener end;
     private final Object lock = new Object();
     private @Nullable LogEntryEncoder encoder;
     private @Nullable LogEntryDecoder decoder;
     private volatile long bytes;
 
     /// Is notified of received entries before they are written.
-    public interface Appending {
+    public interface AppendListener {
         void received(long index, long term);
     }
 
     /// Receives the last index of the log: after the log has grown on disk, and before it shrinks.
-    public interface End {
+    public interface LastIndexListener {
         void endsAt(long index) throws IOException;
     }
 
     /// The first and the last index. The last is zero if the log has never had an entry.
     public record Extent(long first, long last) {}
 
-    public SegmentLog(Path directory, int segmentBytes, Appending appending, End end) {
+    public SegmentLog(Path directory, int segmentBytes, AppendListener appending, LastIndexListener end) {
         this.end = end;
         this.appending = appending;
         files = new SegmentFiles(directory, segmentBytes);
@@ -168,7 +168,7 @@ public final class SegmentLog implements LogStorage {
         }
         entries.forEach(
                 entry -> appending.received(entry.getId().getIndex(), entry.getId().getTerm()));
-        return changed(
+        return applyAndSync(
                         "append to",
                         () -> {
                             List<byte[]> bodies = new ArrayList<>(entries.size());
@@ -183,12 +183,12 @@ public final class SegmentLog implements LogStorage {
 
     @Override
     public boolean truncatePrefix(long firstIndexKept) {
-        return changed("truncate the start of", () -> files.truncateBefore(firstIndexKept));
+        return applyAndSync("truncate the start of", () -> files.truncateBefore(firstIndexKept));
     }
 
     @Override
     public boolean truncateSuffix(long lastIndexKept) {
-        return changed(
+        return applyAndSync(
                 "truncate the end of",
                 () -> {
                     keepAtMost(lastIndexKept);
@@ -198,11 +198,11 @@ public final class SegmentLog implements LogStorage {
 
     @Override
     public boolean reset(long nextLogIndex) {
-        return changed(
+        return applyAndSync(
                 "reset",
                 () -> {
                     keepAtMost(nextLogIndex - 1);
-                    files.startAnew(nextLogIndex);
+                    files.restartAt(nextLogIndex);
                 });
     }
 
@@ -210,7 +210,7 @@ public final class SegmentLog implements LogStorage {
         end.endsAt(Math.min(index, files.lastIndex()));
     }
 
-    private boolean changed(String what, Change change) {
+    private boolean applyAndSync(String what, Change change) {
         try {
             synchronized (lock) {
                 change.make();

@@ -20,7 +20,7 @@ public sealed interface Command {
 
     /// Renews a session, so that it lasts at least this long from now.
     ///
-    /// @param ownedKey a key that the session must own, or the outcome is [Outcome.NotOwner]; empty
+    /// @param ownedKey a key that the session must own, or the outcome is [CommandOutcome.NotOwner]; empty
     ///   for no check
     record RenewSession(long session, long ttlNanos, String ownedKey) implements Command {}
 

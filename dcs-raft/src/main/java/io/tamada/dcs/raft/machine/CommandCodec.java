@@ -53,7 +53,7 @@ public final class CommandCodec {
     }
 
     public static byte[] bytes(Command command) {
-        return written(out -> write(out, command));
+        return toBytes(out -> write(out, command));
     }
 
     private static void write(DataOutput out, Command command) throws IOException {
@@ -129,23 +129,23 @@ public final class CommandCodec {
         };
     }
 
-    public static void write(DataOutput out, Outcome outcome) throws IOException {
+    public static void write(DataOutput out, CommandOutcome outcome) throws IOException {
         switch (outcome) {
-            case Outcome.Applied(long revision) -> {
+            case CommandOutcome.Applied(long revision) -> {
                 out.writeByte(1);
                 out.writeLong(revision);
             }
-            case Outcome.Refused(String reason) -> {
+            case CommandOutcome.Refused(String reason) -> {
                 out.writeByte(2);
                 Texts.write(out, reason);
             }
-            case Outcome.SessionGranted(long session, long ttl) -> {
+            case CommandOutcome.SessionGranted(long session, long ttl) -> {
                 out.writeByte(3);
                 out.writeLong(session);
                 out.writeLong(ttl);
             }
-            case Outcome.SessionLost _ -> out.writeByte(4);
-            case Outcome.NotOwner(long session, long ttl) -> {
+            case CommandOutcome.SessionLost _ -> out.writeByte(4);
+            case CommandOutcome.NotOwner(long session, long ttl) -> {
                 out.writeByte(5);
                 out.writeLong(session);
                 out.writeLong(ttl);
@@ -153,14 +153,14 @@ public final class CommandCodec {
         }
     }
 
-    public static Outcome outcome(DataInput in) throws IOException {
+    public static CommandOutcome outcome(DataInput in) throws IOException {
         int kind = in.readUnsignedByte();
         return switch (kind) {
-            case 1 -> new Outcome.Applied(in.readLong());
-            case 2 -> new Outcome.Refused(Texts.read(in));
-            case 3 -> new Outcome.SessionGranted(in.readLong(), in.readLong());
-            case 4 -> new Outcome.SessionLost();
-            case 5 -> new Outcome.NotOwner(in.readLong(), in.readLong());
+            case 1 -> new CommandOutcome.Applied(in.readLong());
+            case 2 -> new CommandOutcome.Refused(Texts.read(in));
+            case 3 -> new CommandOutcome.SessionGranted(in.readLong(), in.readLong());
+            case 4 -> new CommandOutcome.SessionLost();
+            case 5 -> new CommandOutcome.NotOwner(in.readLong(), in.readLong());
             default -> throw new IOException("unknown outcome type " + kind);
         };
     }
@@ -187,7 +187,7 @@ public final class CommandCodec {
     }
 
     /// Returns the bytes that the given writer produces.
-    public static byte[] written(Body body) {
+    public static byte[] toBytes(Body body) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             body.write(new DataOutputStream(bytes));

@@ -30,7 +30,7 @@ public final class KvMachine {
     /// The result of a command.
     ///
     /// @param changed the keys that were written or deleted, including those of expired sessions
-    public record Step(Outcome outcome, List<String> changed) {
+    public record Step(CommandOutcome outcome, List<String> changed) {
         public Step {
             changed = List.copyOf(changed);
         }
@@ -73,7 +73,7 @@ public final class KvMachine {
         List<String> changed = new ArrayList<>();
         time = Math.max(time, stamp);
         expire(changed);
-        Outcome outcome =
+        CommandOutcome outcome =
                 switch (command) {
                     case Command.Put put -> put(put, changed);
                     case Command.Remove remove -> remove(remove, changed);
@@ -81,7 +81,7 @@ public final class KvMachine {
                     case Command.RemoveAll all -> removeAll(all.prefix(), changed);
                     case Command.OpenSession open -> open(open);
                     case Command.RenewSession renew -> renew(renew);
-                    case Command.Tick _ -> new Outcome.Applied(revision);
+                    case Command.Tick _ -> new CommandOutcome.Applied(revision);
                 };
         return new Step(outcome, changed);
     }
@@ -98,59 +98,59 @@ public final class KvMachine {
         }
     }
 
-    private Outcome put(Command.Put put, List<String> changed) {
+    private CommandOutcome put(Command.Put put, List<String> changed) {
         if (put.session() != 0 && !sessionEnds.containsKey(put.session())) {
-            return new Outcome.SessionLost();
+            return new CommandOutcome.SessionLost();
         }
-        String broken = broken(put.when(), keys.get(put.key()));
-        if (broken != null) {
-            return new Outcome.Refused(broken);
+        String failure = conditionFailure(put.when(), keys.get(put.key()));
+        if (failure != null) {
+            return new CommandOutcome.Refused(failure);
         }
         revision++;
         keys.put(put.key(), new KvEntry(put.key(), put.value(), revision, put.session()));
         changed.add(put.key());
-        return new Outcome.Applied(revision);
+        return new CommandOutcome.Applied(revision);
     }
 
-    private Outcome remove(Command.Remove remove, List<String> changed) {
+    private CommandOutcome remove(Command.Remove remove, List<String> changed) {
         KvEntry present = keys.get(remove.key());
         if (present != null) {
-            String broken = broken(remove.when(), present);
-            if (broken != null) {
-                return new Outcome.Refused(broken);
+            String failure = conditionFailure(remove.when(), present);
+            if (failure != null) {
+                return new CommandOutcome.Refused(failure);
             }
             delete(remove.key(), changed);
         }
-        return new Outcome.Applied(revision);
+        return new CommandOutcome.Applied(revision);
     }
 
-    private Outcome removeOwned(Command.RemoveOwned remove, List<String> changed) {
+    private CommandOutcome removeOwned(Command.RemoveOwned remove, List<String> changed) {
         KvEntry present = keys.get(remove.key());
         if (present == null || present.session() != remove.session()) {
-            return new Outcome.Refused(
+            return new CommandOutcome.Refused(
                     present == null
                             ? "the key no longer exists"
                             : "the key belongs to another session");
         }
         delete(remove.key(), changed);
-        return new Outcome.Applied(revision);
+        return new CommandOutcome.Applied(revision);
     }
 
-    private Outcome removeAll(String prefix, List<String> changed) {
+    private CommandOutcome removeAll(String prefix, List<String> changed) {
         range(prefix).forEach(entry -> delete(entry.key(), changed));
-        return new Outcome.Applied(revision);
+        return new CommandOutcome.Applied(revision);
     }
 
-    private Outcome open(Command.OpenSession open) {
+    private CommandOutcome open(Command.OpenSession open) {
         lastSession++;
         sessionEnds.put(lastSession, time + open.ttlNanos());
-        return new Outcome.SessionGranted(lastSession, open.ttlNanos());
+        return new CommandOutcome.SessionGranted(lastSession, open.ttlNanos());
     }
 
-    private Outcome renew(Command.RenewSession renew) {
+    private CommandOutcome renew(Command.RenewSession renew) {
         Long end = sessionEnds.get(renew.session());
         if (end == null) {
-            return new Outcome.SessionLost();
+            return new CommandOutcome.SessionLost();
         }
         // Never shorten a session: if the response is lost, the holder still relies on the previous
         // expiry.
@@ -158,13 +158,13 @@ public final class KvMachine {
         if (!renew.ownedKey().isEmpty()) {
             KvEntry owned = keys.get(renew.ownedKey());
             if (owned == null || owned.session() != renew.session()) {
-                return new Outcome.NotOwner(renew.session(), renew.ttlNanos());
+                return new CommandOutcome.NotOwner(renew.session(), renew.ttlNanos());
             }
         }
-        return new Outcome.SessionGranted(renew.session(), renew.ttlNanos());
+        return new CommandOutcome.SessionGranted(renew.session(), renew.ttlNanos());
     }
 
-    private static @Nullable String broken(Condition when, @Nullable KvEntry present) {
+    private static @Nullable String conditionFailure(Condition when, @Nullable KvEntry present) {
         return switch (when) {
             case Condition.Absent _ -> present == null ? null : "the key exists";
             case Condition.At(long revision) ->

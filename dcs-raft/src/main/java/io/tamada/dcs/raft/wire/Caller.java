@@ -33,7 +33,7 @@ public final class Caller implements AutoCloseable {
     private volatile boolean closed;
 
     /// Receives the result of a request. Exactly one method is called, once, on any thread.
-    public interface Answer {
+    public interface ResponseCallback {
         void answered(int type, byte[] body);
 
         /// The request failed without a response.
@@ -77,7 +77,7 @@ public final class Caller implements AutoCloseable {
     }
 
     /// Sends a request, or queues it until the connection is established.
-    public void call(Address to, int type, byte[] body, long timeoutMillis, Answer answer) {
+    public void call(Address to, int type, byte[] body, long timeoutMillis, ResponseCallback answer) {
         channel(to).send(new Call(type, body, answer), timeoutMillis);
     }
 
@@ -112,10 +112,10 @@ public final class Caller implements AutoCloseable {
     private static final class Call {
         final int type;
         final byte[] body;
-        final Answer answer;
+        final ResponseCallback answer;
         volatile @Nullable ScheduledFuture<?> timeout;
 
-        Call(int type, byte[] body, Answer answer) {
+        Call(int type, byte[] body, ResponseCallback answer) {
             this.type = type;
             this.body = body;
             this.answer = answer;
@@ -135,11 +135,11 @@ public final class Caller implements AutoCloseable {
     }
 
     /// The pending requests of one connection. Guarded by the channel.
-    private static final class Conversation {
+    private static final class PendingRequests {
         final Link link;
         final Map<Long, Call> sent = new HashMap<>();
 
-        Conversation(Link link) {
+        PendingRequests(Link link) {
             this.link = link;
         }
 
@@ -156,8 +156,8 @@ public final class Caller implements AutoCloseable {
     private final class Channel {
         private final Address to;
         private final Map<Long, Call> waiting = new LinkedHashMap<>();
-        private final Rejections rejections = new Rejections();
-        private @Nullable Conversation current;
+        private final HandshakeFailureLog rejections = new HandshakeFailureLog();
+        private @Nullable PendingRequests current;
         private boolean connecting;
         private long lastId;
 
@@ -191,18 +191,18 @@ public final class Caller implements AutoCloseable {
                 waiting.put(id, call);
                 connect();
             }
-            Conversation asked = current;
+            PendingRequests asked = current;
             call.timeout =
                     timer.schedule(() -> expired(id, asked), timeoutMillis, TimeUnit.MILLISECONDS);
             return null;
         }
 
-        private void expired(long id, @Nullable Conversation asked) {
+        private void expired(long id, @Nullable PendingRequests asked) {
             Call call;
             boolean sent = false;
             synchronized (this) {
                 call = waiting.remove(id);
-                for (Conversation where : Arrays.asList(asked, current)) {
+                for (PendingRequests where : Arrays.asList(asked, current)) {
                     if (call == null && where != null) {
                         call = where.sent.remove(id);
                         sent = call != null;
@@ -239,7 +239,7 @@ public final class Caller implements AutoCloseable {
         }
 
         private synchronized List<Call> adopt(Link made) {
-            Conversation begun = new Conversation(made);
+            PendingRequests begun = new PendingRequests(made);
             connecting = false;
             current = begun;
             made.start(
@@ -269,7 +269,7 @@ public final class Caller implements AutoCloseable {
 
         private void giveUp(Exception cause) {
             String context = "cannot connect to " + to;
-            String problem = context + ": " + Rejections.reason(cause);
+            String problem = context + ": " + HandshakeFailureLog.reason(cause);
             rejections.log(context, cause);
             if (cause instanceof WrongPasswordException) {
                 wrongPasswords.put(to, problem);
@@ -285,7 +285,7 @@ public final class Caller implements AutoCloseable {
             failed.forEach(call -> call.failed(false, problem));
         }
 
-        private void answered(Conversation where, Frame frame) throws IOException {
+        private void answered(PendingRequests where, Frame frame) throws IOException {
             if (frame.request()) {
                 throw new IOException("received a request where a response was expected");
             }
@@ -299,7 +299,7 @@ public final class Caller implements AutoCloseable {
             }
         }
 
-        private void lost(Conversation where) {
+        private void lost(PendingRequests where) {
             List<Call> lost;
             synchronized (this) {
                 lost = new ArrayList<>(where.sent.values());

@@ -29,18 +29,18 @@ record Frame(boolean request, long id, int type, byte[] body) {
 
     /// Reads the next frame of a connection: its length and its encrypted bytes.
     ///
-    /// @param room decides whether a body of the given size may be read; called before memory is allocated for it
-    static Frame read(DataInput in, FrameCipher opening, IntPredicate room) throws IOException {
+    /// @param hasMemoryFor decides whether a body of the given size may be read; called before memory is allocated for it
+    static Frame read(DataInput in, FrameCipher cipher, IntPredicate hasMemoryFor) throws IOException {
         int length = in.readInt();
         if (length < HEAD + FrameCipher.TAG || length > MAX + FrameCipher.TAG) {
             throw new IOException("invalid frame length: " + length + " bytes");
         }
-        if (!room.test(length - HEAD - FrameCipher.TAG)) {
+        if (!hasMemoryFor.test(length - HEAD - FrameCipher.TAG)) {
             throw new IOException("no room for a frame of " + length + " bytes");
         }
         byte[] sealed = new byte[length];
         in.readFully(sealed);
-        return of(opening.next(sealed));
+        return of(cipher.next(sealed));
     }
 
     static Frame of(byte[] bytes) throws IOException {

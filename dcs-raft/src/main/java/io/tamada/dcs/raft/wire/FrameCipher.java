@@ -30,11 +30,11 @@ final class FrameCipher {
         }
     }
 
-    static FrameCipher sealing(byte[] key) {
+    static FrameCipher forEncryption(byte[] key) {
         return new FrameCipher(Cipher.ENCRYPT_MODE, key);
     }
 
-    static FrameCipher opening(byte[] key) {
+    static FrameCipher forDecryption(byte[] key) {
         return new FrameCipher(Cipher.DECRYPT_MODE, key);
     }
 

@@ -41,9 +41,9 @@ final class Handshake {
     /// @throws WrongPasswordException if either side rejects the other
     static Keys connect(InputStream in, OutputStream out, GroupSecret secret, GroupId group)
             throws IOException {
-        byte[] mine = hello(out, group);
+        byte[] mine = sendHello(out, group);
         DataInputStream data = new DataInputStream(in);
-        byte[] theirs = heard(data);
+        byte[] theirs = readHello(data);
         out.write(secret.derive("client proof", mine, theirs));
         out.flush();
         byte[] proof = new byte[PROOF];
@@ -73,8 +73,8 @@ final class Handshake {
     static Keys accept(InputStream in, OutputStream out, List<GroupSecret> secrets, GroupId group)
             throws IOException {
         DataInputStream data = new DataInputStream(in);
-        byte[] theirs = heard(data);
-        byte[] mine = hello(out, group);
+        byte[] theirs = readHello(data);
+        byte[] mine = sendHello(out, group);
         byte[] proof = new byte[PROOF];
         data.readFully(proof);
         GroupSecret secret =
@@ -100,7 +100,7 @@ final class Handshake {
                 secret);
     }
 
-    private static byte[] hello(OutputStream out, GroupId group) throws IOException {
+    private static byte[] sendHello(OutputStream out, GroupId group) throws IOException {
         byte[] nonce = new byte[NONCE];
         RANDOM.nextBytes(nonce);
         ByteBuffer.wrap(nonce).putLong(GROUP_MARKER).putLong(group.value());
@@ -115,7 +115,7 @@ final class Handshake {
         return in.getLong() == GROUP_MARKER ? new GroupId(in.getLong()) : GroupId.NONE;
     }
 
-    private static byte[] heard(DataInputStream in) throws IOException {
+    private static byte[] readHello(DataInputStream in) throws IOException {
         byte[] magic = new byte[MAGIC.length];
         in.readFully(magic);
         if (!Arrays.equals(magic, MAGIC)) {

@@ -28,24 +28,24 @@ public class HeartbeatScaler {
     }
 
     /// Scales a leader timer that depends on the heartbeat interval.
-    long stretched(long delay) {
+    long scaled(long delay) {
         return (long) (delay * stretch);
     }
 
     /// Extends a delay of at most one heartbeat interval, which is the next heartbeat or the next
     /// attempt to reach a node. Longer delays are unchanged.
-    private long paced(long delay, TimeUnit unit) {
+    private long scaledDelay(long delay, TimeUnit unit) {
         long millis = unit.toMillis(delay);
         return millis > heartbeatMillis
                 ? millis
-                : millis + stretched(heartbeatMillis) - heartbeatMillis;
+                : millis + scaled(heartbeatMillis) - heartbeatMillis;
     }
 
     Scheduler of(Scheduler timers) {
         return new Scheduler() {
             @Override
             public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
-                return timers.schedule(command, paced(delay, unit), TimeUnit.MILLISECONDS);
+                return timers.schedule(command, scaledDelay(delay, unit), TimeUnit.MILLISECONDS);
             }
 
             @Override

@@ -26,14 +26,14 @@ final class Link implements Closeable {
     private final Socket socket;
     private final String name;
     private final GroupId peerGroup;
-    private final Protection.Way way;
-    private final FrameCipher opening;
-    private final FrameCipher sealing;
+    private final ConnectionSecurity.SecurityMode securityMode;
+    private final FrameCipher decrypting;
+    private final FrameCipher encrypting;
     private final BlockingQueue<Frame> outgoing = new LinkedBlockingQueue<>(QUEUE_MAX);
     private final SerialExecutor received = new SerialExecutor("raft-link-work");
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable Thread writer;
-    private volatile long heardNanos = System.nanoTime();
+    private volatile long lastReceivedNanos = System.nanoTime();
 
     /// Receives incoming frames on the link's reader thread.
     interface Receiver {
@@ -59,9 +59,9 @@ final class Link implements Closeable {
         this.socket = socket;
         this.name = socket.getInetAddress().getHostAddress() + ":" + socket.getPort();
         this.peerGroup = keys.peerGroup();
-        this.way = new Protection.Way(keys.secret(), socket instanceof SSLSocket);
-        this.opening = FrameCipher.opening(keys.receiving());
-        this.sealing = FrameCipher.sealing(keys.sending());
+        this.securityMode = new ConnectionSecurity.SecurityMode(keys.secret(), socket instanceof SSLSocket);
+        this.decrypting = FrameCipher.forDecryption(keys.receiving());
+        this.encrypting = FrameCipher.forEncryption(keys.sending());
     }
 
     void start(Receiver receiver) {
@@ -91,7 +91,7 @@ final class Link implements Closeable {
                 new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), 4096))) {
             while (!closed.get()) {
                 Frame frame = outgoing.take();
-                byte[] sealed = sealing.next(frame.bytes());
+                byte[] sealed = encrypting.next(frame.bytes());
                 out.writeInt(sealed.length);
                 out.write(sealed);
                 receiver.written(frame);
@@ -110,8 +110,8 @@ final class Link implements Closeable {
         try (DataInputStream in =
                 new DataInputStream(new BufferedInputStream(socket.getInputStream(), 4096))) {
             while (!closed.get()) {
-                Frame frame = Frame.read(in, opening, receiver::arriving);
-                heardNanos = System.nanoTime();
+                Frame frame = Frame.read(in, decrypting, receiver::arriving);
+                lastReceivedNanos = System.nanoTime();
                 receiver.received(frame);
             }
         } catch (IOException _) {
@@ -122,8 +122,8 @@ final class Link implements Closeable {
         }
     }
 
-    Protection.Way way() {
-        return way;
+    ConnectionSecurity.SecurityMode securityMode() {
+        return securityMode;
     }
 
     GroupId peerGroup() {
@@ -136,7 +136,7 @@ final class Link implements Closeable {
 
     /// Returns the time since the last received frame.
     long idleNanos() {
-        return System.nanoTime() - heardNanos;
+        return System.nanoTime() - lastReceivedNanos;
     }
 
     /// Returns the executor for slow work that must keep the order of arrival.

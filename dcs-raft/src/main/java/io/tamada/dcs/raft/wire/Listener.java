@@ -26,7 +26,7 @@ public final class Listener implements AutoCloseable {
     /// real node authenticates within milliseconds.
     private static final int UNAUTHENTICATED_MAX = 32;
 
-    private static final Duration LET_GO = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     /// The maximum number of authenticated connections. A new one replaces the one that has been idle for longest.
     static final int LINKS_MAX = 512;
@@ -41,7 +41,7 @@ public final class Listener implements AutoCloseable {
     private final BlockingQueue<Socket> unauthenticated =
             new ArrayBlockingQueue<>(UNAUTHENTICATED_MAX);
     private final Backlog backlog = new Backlog(BACKLOG_BYTES);
-    private final Rejections rejections = new Rejections();
+    private final HandshakeFailureLog rejections = new HandshakeFailureLog();
     private volatile @Nullable Thread accepting;
     private volatile boolean closed;
 
@@ -81,7 +81,7 @@ public final class Listener implements AutoCloseable {
     /// Handles requests of one type. Called in order on the connection's reader thread; must not
     /// block.
     public interface RequestHandler {
-        void asked(IncomingRequest incoming) throws IOException;
+        void handle(IncomingRequest incoming) throws IOException;
     }
 
     private Listener(Network network, ServerSocket server) {
@@ -123,7 +123,7 @@ public final class Listener implements AutoCloseable {
         }
     }
 
-    public void answer(int type, RequestHandler handler) {
+    public void registerHandler(int type, RequestHandler handler) {
         handlers.put(type, handler);
     }
 
@@ -152,12 +152,12 @@ public final class Listener implements AutoCloseable {
         while (!unauthenticated.offer(socket)) {
             Socket oldest = unauthenticated.poll();
             if (oldest != null) {
-                hangUp(oldest);
+                closeQuietly(oldest);
             }
         }
     }
 
-    private static void hangUp(Socket socket) {
+    private static void closeQuietly(Socket socket) {
         try {
             socket.close();
         } catch (IOException _) {
@@ -219,7 +219,7 @@ public final class Listener implements AutoCloseable {
         if (!(why.getCause() instanceof EOFException)) {
             rejections.log("rejected a connection from " + socket.getRemoteSocketAddress(), why);
         }
-        hangUp(socket);
+        closeQuietly(socket);
     }
 
     private final class Incoming implements Link.Receiver {
@@ -245,7 +245,7 @@ public final class Listener implements AutoCloseable {
             if (!frame.request() || handler == null) {
                 throw new IOException("unexpected frame of type " + frame.type());
             }
-            handler.asked(new IncomingRequest(frame, link));
+            handler.handle(new IncomingRequest(frame, link));
         }
 
         @Override
@@ -267,7 +267,7 @@ public final class Listener implements AutoCloseable {
             // The port is free only after the accepting thread has returned.
             Thread waiting = accepting;
             if (waiting != null) {
-                var _ = waiting.join(LET_GO);
+                var _ = waiting.join(CLOSE_TIMEOUT);
             }
         } catch (IOException _) {
             // There is no way to recover.

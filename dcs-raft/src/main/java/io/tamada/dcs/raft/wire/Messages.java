@@ -11,7 +11,7 @@ import java.util.List;
 public final class Messages {
 
     /// The type of a DCS request to the leader, which is not a message of the library.
-    public static final int ASK = 0;
+    public static final int DCS_REQUEST = 0;
 
     private static final List<Message> KNOWN =
             List.of(

@@ -33,36 +33,36 @@ public class Network {
     /// The first byte of a TLS handshake.
     private static final int TLS_RECORD = 0x16;
 
-    private volatile Protection protection;
+    private volatile ConnectionSecurity protection;
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
 
     private volatile GroupId group = GroupId.NONE;
-    private volatile Runnable foreignGroupMet = () -> {};
+    private volatile Runnable foreignGroupListener = () -> {};
 
     /// Creates a network.
     ///
     /// @param tls supplies the context for each new connection; null without TLS
     public Network(GroupSecret secret, @Nullable Supplier<SSLContext> tls) {
-        this(new Protection(List.of(secret), tls, tls == null));
+        this(new ConnectionSecurity(List.of(secret), tls, tls == null));
     }
 
-    public Network(Protection protection) {
+    public Network(ConnectionSecurity protection) {
         this.protection = protection;
     }
 
     /// Sets the passwords and TLS settings for new connections. Existing ones stay open until [#closeOutdated] is called.
-    public void protect(Protection changed) {
+    public void setProtection(ConnectionSecurity changed) {
         protection = changed;
     }
 
     /// Closes the connections whose password or use of TLS is no longer allowed.
     public void closeOutdated() {
-        List<Protection.Way> ways = protection.ways();
-        links.stream().filter(link -> !ways.contains(link.way())).forEach(Link::close);
+        List<ConnectionSecurity.SecurityMode> modes = protection.modes();
+        links.stream().filter(link -> !modes.contains(link.securityMode())).forEach(Link::close);
     }
 
     /// Sets the group ID. Nodes of other groups are disconnected, and rejected from now on.
-    public synchronized void belongTo(GroupId id) {
+    public synchronized void setGroup(GroupId id) {
         group = id;
         links.stream().filter(link -> id.conflictsWith(link.peerGroup())).forEach(Link::close);
     }
@@ -74,7 +74,7 @@ public class Network {
     /// Sets the listener that is called when a node of another group is rejected. It must not
     /// block.
     public void onForeignGroup(Runnable listener) {
-        foreignGroupMet = listener;
+        foreignGroupListener = listener;
     }
 
     /// A network with the same credentials and no group ID, as a client has.
@@ -99,12 +99,12 @@ public class Network {
         try (Link _ = connect(node, HANDSHAKE_MILLIS)) {
             return null;
         } catch (IOException e) {
-            return Rejections.reason(e);
+            return HandshakeFailureLog.reason(e);
         }
     }
 
     /// Whether the node is running: it accepts a connection, or rejects it because of the password or TLS.
-    public boolean isPresent(Address node) {
+    public boolean isRunning(Address node) {
         try (Link _ = connect(node, HANDSHAKE_MILLIS)) {
             return true;
         } catch (IOException e) {
@@ -115,27 +115,27 @@ public class Network {
     /// Connects and authenticates.
     Link connect(Address to, int timeoutMillis) throws IOException {
 
-        Protection now = protection;
+        ConnectionSecurity now = protection;
         IOException rejection = null;
-        for (Protection.Way way : now.ways()) {
+        for (ConnectionSecurity.SecurityMode mode : now.modes()) {
             Socket plain = new Socket(Proxy.NO_PROXY);
             try {
                 plain.connect(new InetSocketAddress(to.host(), to.port()), timeoutMillis);
                 Socket socket =
-                        way.tls() && now.tls() != null
+                        mode.tls() && now.tls() != null
                                 ? now.tls()
                                         .get()
                                         .getSocketFactory()
                                         .createSocket(plain, to.host(), to.port(), true)
                                 : plain;
                 prepare(socket);
-                return kept(
+                return registerLink(
                         plain,
                         socket,
                         Handshake.connect(
                                 socket.getInputStream(),
                                 socket.getOutputStream(),
-                                way.secret(),
+                                mode.secret(),
                                 group));
             } catch (IOException e) {
                 plain.close();
@@ -155,7 +155,7 @@ public class Network {
 
         Socket socket = accepted;
         accepted.setSoTimeout(HANDSHAKE_MILLIS);
-        Protection now = protection;
+        ConnectionSecurity now = protection;
         PushbackInputStream raw = new PushbackInputStream(accepted.getInputStream());
         int first = raw.read();
         if (first < 0) {
@@ -180,7 +180,7 @@ public class Network {
             raw.unread(first);
         }
         prepare(socket);
-        return kept(
+        return registerLink(
                 accepted,
                 socket,
                 Handshake.accept(in, socket.getOutputStream(), now.secrets(), group));
@@ -198,10 +198,10 @@ public class Network {
         }
     }
 
-    private synchronized Link kept(Socket plain, Socket socket, Handshake.Keys keys)
+    private synchronized Link registerLink(Socket plain, Socket socket, Handshake.Keys keys)
             throws IOException {
         if (group.conflictsWith(keys.peerGroup())) {
-            foreignGroupMet.run();
+            foreignGroupListener.run();
             throw new ForeignGroupException(group, keys.peerGroup());
         }
         socket.setSoTimeout(0);

@@ -113,7 +113,7 @@ final class RaftRpcClient implements RpcClient {
                         Messages.typeOf(request),
                         body,
                         timeoutMs,
-                        new Caller.Answer() {
+                        new Caller.ResponseCallback() {
                             @Override
                             public void answered(int type, byte[] reply) {
                                 try {

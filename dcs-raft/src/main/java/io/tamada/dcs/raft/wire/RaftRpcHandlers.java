@@ -48,10 +48,10 @@ public final class RaftRpcHandlers {
     private void register(Listener listener, RpcProcessor<?> processor) {
         @SuppressWarnings("unchecked")
         RpcProcessor<Object> any = (RpcProcessor<Object>) processor;
-        listener.answer(Messages.typeOf(processor.interest()), incoming -> asked(any, incoming));
+        listener.registerHandler(Messages.typeOf(processor.interest()), incoming -> dispatch(any, incoming));
     }
 
-    private void asked(RpcProcessor<Object> processor, Listener.IncomingRequest incoming)
+    private void dispatch(RpcProcessor<Object> processor, Listener.IncomingRequest incoming)
             throws IOException {
         Message request = Messages.read(Messages.typeOf(processor.interest()), incoming.body());
         RpcContext context = new Context(incoming);

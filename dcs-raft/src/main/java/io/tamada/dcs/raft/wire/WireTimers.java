@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 @SPI(name = "tamada", priority = 100)
 public final class WireTimers implements RaftTimerFactory {
 
-    private static final HeartbeatScaler STEADY = new HeartbeatScaler(Duration.ZERO);
+    private static final HeartbeatScaler UNSCALED = new HeartbeatScaler(Duration.ZERO);
 
     /// Creates a scheduler that runs one task at a time on a daemon thread.
     public static ScheduledThreadPoolExecutor scheduler(String name) {
@@ -44,7 +44,7 @@ public final class WireTimers implements RaftTimerFactory {
 
     @Override
     public Timer getStepDownTimer(boolean shared, String name) {
-        return new SleepingTimer(name, HeartbeatScaler.OF_NODE.orElse(STEADY));
+        return new SleepingTimer(name, HeartbeatScaler.OF_NODE.orElse(UNSCALED));
     }
 
     @Override
@@ -54,7 +54,7 @@ public final class WireTimers implements RaftTimerFactory {
 
     @Override
     public Timer createTimer(String name) {
-        return new SleepingTimer(name, STEADY);
+        return new SleepingTimer(name, UNSCALED);
     }
 
     @Override
@@ -64,7 +64,7 @@ public final class WireTimers implements RaftTimerFactory {
 
     @Override
     public Scheduler createScheduler(int workers, String name) {
-        return HeartbeatScaler.OF_NODE.orElse(STEADY).of(new TimerManager(1, name));
+        return HeartbeatScaler.OF_NODE.orElse(UNSCALED).of(new TimerManager(1, name));
     }
 
     private static final class SleepingTimer implements Timer {
@@ -81,7 +81,7 @@ public final class WireTimers implements RaftTimerFactory {
             Due due = new Due(this, task);
             due.future =
                     executor.schedule(
-                            due, scaler.stretched(unit.toMillis(delay)), TimeUnit.MILLISECONDS);
+                            due, scaler.scaled(unit.toMillis(delay)), TimeUnit.MILLISECONDS);
             return due;
         }
 

@@ -49,7 +49,7 @@ class SegmentFilesTest {
     }
 
     @Test
-    void whatWasAppendedIsReadBackAfterOpeningAgain() throws IOException {
+    void appended_entries_are_read_back_after_reopening() throws IOException {
         SegmentFiles files = opened();
         for (int i = 1; i < 30; i++) {
             append(files, i % 4 + 1);
@@ -68,7 +68,7 @@ class SegmentFilesTest {
     }
 
     @Test
-    void fileNamesDoNotDependOnTheLocale() throws IOException {
+    void file_names_do_not_depend_on_the_locale() throws IOException {
         Locale before = Locale.getDefault(Locale.Category.FORMAT);
         Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("ar-EG"));
         try {
@@ -86,7 +86,7 @@ class SegmentFilesTest {
     /// A crash may cut the last write anywhere: what was written before is there, and the log goes
     /// on.
     @Test
-    void aWriteThatWasCutAtAnyByteLeavesWhatWasBefore() throws IOException {
+    void a_write_torn_at_any_byte_keeps_the_earlier_entries() throws IOException {
         SegmentFiles files = opened();
         append(files, 2);
         append(files, 1);
@@ -124,7 +124,7 @@ class SegmentFilesTest {
     }
 
     @Test
-    void damageBeforeALaterWriteIsNotTakenForATornEnd() throws IOException {
+    void damage_before_a_later_write_is_not_taken_for_a_torn_end() throws IOException {
         SegmentFiles files = opened();
         append(files, 1);
         append(files, 1);
@@ -141,7 +141,7 @@ class SegmentFilesTest {
     }
 
     @Test
-    void aMissingSegmentIsAnError() throws IOException {
+    void a_missing_segment_is_an_error() throws IOException {
         SegmentFiles files = opened();
         for (int i = 0; i < 40; i++) {
             append(files, 1);
@@ -156,7 +156,7 @@ class SegmentFilesTest {
     }
 
     @Test
-    void aForeignFileIsAnError() throws IOException {
+    void a_foreign_file_is_an_error() throws IOException {
         Files.createDirectories(folder.resolve("log"));
         Files.writeString(
                 folder.resolve("log").resolve("00000000000000000001.log"),
@@ -168,7 +168,7 @@ class SegmentFilesTest {
     }
 
     @Test
-    void aSegmentWhoseHeaderWasNeverWrittenIsForgotten() throws IOException {
+    void a_segment_whose_header_was_never_written_is_forgotten() throws IOException {
         SegmentFiles files = opened();
         append(files, 3);
         files.close();
@@ -182,7 +182,7 @@ class SegmentFilesTest {
     /// Random cuts at both ends and new beginnings, checked against a list, opened again after
     /// each.
     @Test
-    void anySequenceOfChangesSurvivesOpeningAgain() throws IOException {
+    void any_sequence_of_changes_survives_opening_again() throws IOException {
         for (int seed = 0; seed < 40; seed++) {
             Random random = new Random(seed);
             Path own = folder.resolve("seed" + seed);
@@ -210,7 +210,7 @@ class SegmentFilesTest {
                         if (random.nextInt(4) == 0) {
                             first = last + 1 + random.nextInt(20);
                             last = first - 1;
-                            files.startAnew(first);
+                            files.restartAt(first);
                         }
                     }
                     default -> {

@@ -89,7 +89,7 @@ class SegmentLogTest {
     /// within a segment, whole segments, and the whole log.
     @ParameterizedTest
     @ValueSource(ints = {3, 40, ENTRIES})
-    void aReadThatASnapshotOvertakesIsNotTakenForCorruption(int snapshot) {
+    void a_read_that_a_snapshot_overtakes_is_not_taken_for_corruption(int snapshot) {
         beforeNextRead.set(() -> discardUpTo(snapshot));
 
         LogEntry overtaken = manager.getEntry(2);
@@ -100,7 +100,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void discardedSegmentsAreDeletedAtOnceAndClosedByTheNextSnapshot() throws IOException {
+    void discarded_segments_are_deleted_at_once_and_closed_by_the_next_snapshot() throws IOException {
         discardUpTo(20);
         assertThat(Files.exists(firstSegment())).isFalse();
         assertThat(deletedButOpen()).contains(firstSegment() + " (deleted)");
@@ -113,7 +113,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void aDamagedEntryStopsTheNode() throws IOException {
+    void a_damaged_entry_stops_the_node() throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(firstSegment().toFile(), "rw")) {
             file.setLength(Segment.HEADER);
         }

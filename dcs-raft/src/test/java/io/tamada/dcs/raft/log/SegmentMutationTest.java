@@ -37,7 +37,7 @@ class SegmentMutationTest {
     }
 
     @Test
-    void aDamagedSegmentOpensWithAPrefixOfItsEntriesOrNotAtAll() throws Exception {
+    void a_damaged_segment_opens_with_a_prefix_of_its_entries_or_not_at_all() throws Exception {
         Path path = folder.resolve("segment");
         for (boolean last : List.of(false, true)) {
             written().close();
@@ -54,7 +54,7 @@ class SegmentMutationTest {
     }
 
     @Test
-    void damageWhileASegmentIsOpenIsReportedWhenTheEntryIsRead() throws Exception {
+    void damage_while_a_segment_is_open_is_reported_when_the_entry_is_read() throws Exception {
         try (Segment segment = written()) {
             Mutations.check(
                     Files.readAllBytes(segment.path()),
@@ -68,7 +68,7 @@ class SegmentMutationTest {
     }
 
     @Test
-    void aNameBeyondEveryIndexIsReported() throws IOException {
+    void a_file_name_with_an_index_out_of_range_is_reported() throws IOException {
         Path file = Files.createFile(folder.resolve("9".repeat(20) + ".log"));
         assertThatThrownBy(() -> SegmentLog.check(folder))
                 .isInstanceOf(CorruptLogException.class)

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class CommandCodecTest {
 
     @Test
-    void aCutCommandIsAnErrorAndNothingElse() throws IOException {
+    void a_truncated_command_is_an_error() throws IOException {
         Random random = new Random(1);
         for (int i = 0; i < 300; i++) {
             byte[] bytes = CommandCodec.bytes(RandomCommands.next(random));
@@ -27,7 +27,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void noiseIsACommandOrAnError() {
+    void random_bytes_give_a_command_or_an_error() {
         Random random = new Random(2);
         for (int i = 0; i < 20_000; i++) {
             byte[] noise = new byte[random.nextInt(40)];
@@ -44,7 +44,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void anotherVersionIsAnError() {
+    void another_version_is_an_error() {
         ByteBuffer entry = CommandCodec.stamped(1, CommandCodec.bytes(new Command.Tick()));
         entry.put(0, (byte) 9);
         assertThatThrownBy(() -> CommandCodec.stamped(entry))

@@ -18,84 +18,84 @@ class KvMachineTest {
     private final KvMachine machine = new KvMachine();
 
     @Test
-    void conditionsDecideAndEachWriteHasARevisionOfItsOwn() {
-        Outcome first = apply(0, new Command.Put("a", "1", ABSENT, 0));
+    void conditions_are_enforced_and_each_write_has_its_own_revision() {
+        CommandOutcome first = apply(0, new Command.Put("a", "1", ABSENT, 0));
         assertThat(apply(0, new Command.Put("a", "2", ABSENT, 0)))
-                .isInstanceOf(Outcome.Refused.class);
-        long revision = ((Outcome.Applied) first).revision();
-        Outcome second = apply(0, new Command.Put("a", "2", new Condition.At(revision), 0));
-        assertThat(((Outcome.Applied) second).revision()).isGreaterThan(revision);
+                .isInstanceOf(CommandOutcome.Refused.class);
+        long revision = ((CommandOutcome.Applied) first).revision();
+        CommandOutcome second = apply(0, new Command.Put("a", "2", new Condition.At(revision), 0));
+        assertThat(((CommandOutcome.Applied) second).revision()).isGreaterThan(revision);
         assertThat(apply(0, new Command.Put("a", "3", new Condition.At(revision), 0)))
-                .isInstanceOf(Outcome.Refused.class);
+                .isInstanceOf(CommandOutcome.Refused.class);
         assertThat(apply(0, new Command.Put("b", "1", new Condition.At(1), 0)))
-                .isInstanceOf(Outcome.Refused.class);
+                .isInstanceOf(CommandOutcome.Refused.class);
         assertThat(machine.range("")).extracting(KvEntry::value).containsExactly("2");
     }
 
     @Test
-    void whatIsNotThereCountsAsRemoved() {
+    void removing_a_missing_key_succeeds() {
         assertThat(apply(0, new Command.Remove("a", new Condition.At(7))))
-                .isInstanceOf(Outcome.Applied.class);
+                .isInstanceOf(CommandOutcome.Applied.class);
         apply(0, new Command.Put("a", "1", WHATEVER, 0));
         assertThat(apply(0, new Command.Remove("a", new Condition.At(7))))
-                .isInstanceOf(Outcome.Refused.class);
-        assertThat(apply(0, new Command.Remove("a", WHATEVER))).isInstanceOf(Outcome.Applied.class);
+                .isInstanceOf(CommandOutcome.Refused.class);
+        assertThat(apply(0, new Command.Remove("a", WHATEVER))).isInstanceOf(CommandOutcome.Applied.class);
         assertThat(machine.range("")).isEmpty();
     }
 
     @Test
-    void aSessionEndsExactlyWhenItsTimeIsReached() {
+    void a_session_ends_exactly_when_its_time_is_reached() {
         long session = open(100, 50);
         apply(100, new Command.Put("leader", "x", ABSENT, session));
         assertThat(step(149, new Command.Tick()).changed()).isEmpty();
         assertThat(machine.nextExpiry()).isEqualTo(150);
         assertThat(step(150, new Command.Tick()).changed()).containsExactly("leader");
         assertThat(apply(150, new Command.RenewSession(session, 50, "")))
-                .isInstanceOf(Outcome.SessionLost.class);
+                .isInstanceOf(CommandOutcome.SessionLost.class);
         assertThat(apply(150, new Command.Put("leader", "x", ABSENT, session)))
-                .isInstanceOf(Outcome.SessionLost.class);
+                .isInstanceOf(CommandOutcome.SessionLost.class);
         assertThat(machine.nextExpiry()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
-    void aSmallerStampDoesNotTurnTimeBack() {
+    void a_smaller_stamp_does_not_turn_time_back() {
         apply(100, new Command.Tick());
         long session = open(40, 10);
         assertThat(machine.time()).isEqualTo(100);
         assertThat(apply(109, new Command.RenewSession(session, 10, "")))
-                .isInstanceOf(Outcome.SessionGranted.class);
+                .isInstanceOf(CommandOutcome.SessionGranted.class);
     }
 
     @Test
-    void renewingNeverShortensASession() {
+    void renewing_never_shortens_a_session() {
         long session = open(0, 100);
         apply(10, new Command.RenewSession(session, 20, ""));
         assertThat(apply(99, new Command.RenewSession(session, 1, "")))
-                .isInstanceOf(Outcome.SessionGranted.class);
+                .isInstanceOf(CommandOutcome.SessionGranted.class);
         assertThat(apply(100, new Command.RenewSession(session, 1, "")))
-                .isInstanceOf(Outcome.SessionLost.class);
+                .isInstanceOf(CommandOutcome.SessionLost.class);
     }
 
     @Test
-    void renewingTellsWhetherTheKeyIsStillOwned() {
+    void a_renewal_reports_whether_the_key_is_still_owned() {
         long mine = open(0, 100);
         long other = open(0, 100);
         apply(1, new Command.Put("leader", "x", ABSENT, mine));
         assertThat(apply(1, new Command.RenewSession(mine, 100, "leader")))
-                .isInstanceOf(Outcome.SessionGranted.class);
+                .isInstanceOf(CommandOutcome.SessionGranted.class);
         apply(1, new Command.Put("leader", "y", WHATEVER, other));
         assertThat(apply(1, new Command.RenewSession(mine, 100, "leader")))
-                .isInstanceOf(Outcome.NotOwner.class);
+                .isInstanceOf(CommandOutcome.NotOwner.class);
         assertThat(apply(1, new Command.RemoveOwned("leader", mine)))
-                .isInstanceOf(Outcome.Refused.class);
+                .isInstanceOf(CommandOutcome.Refused.class);
         assertThat(apply(1, new Command.RemoveOwned("leader", other)))
-                .isInstanceOf(Outcome.Applied.class);
+                .isInstanceOf(CommandOutcome.Applied.class);
         assertThat(apply(1, new Command.RemoveOwned("leader", other)))
-                .isInstanceOf(Outcome.Refused.class);
+                .isInstanceOf(CommandOutcome.Refused.class);
     }
 
     @Test
-    void aKeyThatPassedToNobodyOutlivesTheSession() {
+    void a_key_rewritten_without_a_session_outlives_the_session() {
         long session = open(0, 10);
         apply(0, new Command.Put("a", "1", ABSENT, session));
         apply(0, new Command.Put("a", "2", WHATEVER, 0));
@@ -104,7 +104,7 @@ class KvMachineTest {
     }
 
     @Test
-    void aPrefixIsNotItsNeighbour() {
+    void removing_a_prefix_keeps_keys_with_similar_names() {
         for (String key : List.of("/s/a/leader", "/s/ab/leader", "/s/a/x", "/s/a0")) {
             apply(0, new Command.Put(key, "", ABSENT, 0));
         }
@@ -115,7 +115,7 @@ class KvMachineTest {
     }
 
     @Test
-    void replaysAndSnapshotsGiveTheSameBytes() throws IOException {
+    void replays_and_snapshots_give_the_same_bytes() throws IOException {
         Random random = new Random(5);
         KvMachine left = new KvMachine();
         KvMachine right = new KvMachine();
@@ -125,12 +125,12 @@ class KvMachineTest {
             KvMachine.Step expected = left.apply(i * 3L, command);
             assertThat(right.apply(i * 3L, decoded(command))).isEqualTo(expected);
             if (i % 97 == 0) {
-                byte[] saved = CommandCodec.written(right::save);
+                byte[] saved = CommandCodec.toBytes(right::save);
                 right = KvMachine.load(new DataInputStream(new ByteArrayInputStream(saved)));
-                assertThat(saved).isEqualTo(CommandCodec.written(left::save));
+                assertThat(saved).isEqualTo(CommandCodec.toBytes(left::save));
             }
         }
-        assertThat(CommandCodec.written(right::save)).isEqualTo(CommandCodec.written(left::save));
+        assertThat(CommandCodec.toBytes(right::save)).isEqualTo(CommandCodec.toBytes(left::save));
     }
 
     private static Command decoded(Command command) throws IOException {
@@ -138,10 +138,10 @@ class KvMachineTest {
     }
 
     private long open(long stamp, long ttl) {
-        return ((Outcome.SessionGranted) apply(stamp, new Command.OpenSession(ttl))).session();
+        return ((CommandOutcome.SessionGranted) apply(stamp, new Command.OpenSession(ttl))).session();
     }
 
-    private Outcome apply(long stamp, Command command) {
+    private CommandOutcome apply(long stamp, Command command) {
         return step(stamp, command).outcome();
     }
 

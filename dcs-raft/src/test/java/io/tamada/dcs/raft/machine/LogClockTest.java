@@ -73,7 +73,7 @@ class LogClockTest {
     }
 
     @Test
-    void noChangeOfLeaderEndsALeaseEarlyOrLate() {
+    void no_change_of_leader_ends_a_lease_early_or_late() {
         for (int seed = 0; seed < 400; seed++) {
             new Run(seed, Restarts.NONE).run(LogClockTest::stamp);
         }
@@ -81,7 +81,7 @@ class LogClockTest {
 
     @Test
     @Tag("slow")
-    void noRestartEndsALeaseEarly() {
+    void no_restart_ends_a_lease_early() {
         for (int seed = 0; seed < 400; seed++) {
             new Run(seed, Restarts.SOME).run(LogClockTest::stamp);
         }
@@ -89,13 +89,13 @@ class LogClockTest {
 
     /// The check can fail: a leader whose clock is a little ahead ends a lease early.
     @Test
-    void aClockThatIsAheadIsCaught() {
+    void the_simulation_detects_a_clock_that_runs_ahead() {
         assertThat(catches(leader -> stamp(leader) + 15 * leader.received % 61)).isTrue();
     }
 
     /// As above: time since the start of each node's lead instead of since the last stamp.
     @Test
-    void aClockThatDoesNotGoOnIsCaught() {
+    void the_simulation_detects_a_clock_that_does_not_continue_from_the_last_stamp() {
         assertThat(catches(leader -> Math.max(0, stamp(leader) % 500))).isTrue();
     }
 
@@ -199,7 +199,7 @@ class LogClockTest {
             log.add(new Entry(stamp, command, now));
             leader.receive(log.size());
             KvMachine.Step last = Objects.requireNonNull(leader.apply(log, log.size()));
-            if (last.outcome() instanceof Outcome.SessionGranted(long id, long _)) {
+            if (last.outcome() instanceof CommandOutcome.SessionGranted(long id, long _)) {
                 session = id;
                 grantedAt = now;
                 lateBy = 0;
@@ -215,7 +215,7 @@ class LogClockTest {
     /// A follower that received an entry at once goes on from then, however late it learnt that it
     /// was committed.
     @Test
-    void theTimeUntilAnEntryIsKnownToBeCommittedCounts() {
+    void the_time_until_an_entry_is_known_to_be_committed_counts() {
         LogClock clock = new LogClock(new Clock(9));
         clock.received(1, 1);
         now += 1_000;
@@ -224,7 +224,7 @@ class LogClockTest {
     }
 
     @Test
-    void anEntryThatWasReplacedCountsFromItsReplacement() {
+    void an_entry_that_was_replaced_counts_from_its_replacement() {
         LogClock clock = new LogClock(new Clock(9));
         clock.received(1, 1);
         clock.received(2, 1);
@@ -241,7 +241,7 @@ class LogClockTest {
 
     /// The library applies entries from memory, while its disk thread still removes the old ones.
     @Test
-    void anEntryThatIsAppliedBeforeItIsReportedDoesNotCountFromTheOneThatItReplaces() {
+    void an_entry_that_is_applied_before_it_is_reported_does_not_count_from_the_one_that_it_replaces() {
         LogClock clock = new LogClock(new Clock(9));
         clock.received(1, 1);
         now += 1_000;
@@ -252,7 +252,7 @@ class LogClockTest {
     }
 
     @Test
-    void aLeaderThatGoesOnInItsTermKeepsItsClock() {
+    void a_leader_that_resumes_in_the_same_term_keeps_its_clock() {
         Clock time = new Clock(5);
         LogClock clock = new LogClock(time);
         clock.applied(1, 1, 100);
@@ -266,7 +266,7 @@ class LogClockTest {
     }
 
     @Test
-    void theNextLeaderGoesOnFromTheLastStampItApplied() {
+    void the_next_leader_goes_on_from_the_last_stamp_it_applied() {
         LogClock clock = new LogClock(new Clock(5));
         clock.applied(1, 1, 100);
         now += 7;

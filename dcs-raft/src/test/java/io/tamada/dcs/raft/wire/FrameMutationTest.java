@@ -16,9 +16,9 @@ class FrameMutationTest {
     private static final byte[] KEY = new byte[32];
 
     @Test
-    void aDamagedFrameIsNeverDelivered() throws Exception {
-        byte[] plain = new Frame(true, 7, Messages.ASK, new byte[] {1, 2, 3}).bytes();
-        byte[] sealed = FrameCipher.sealing(KEY).next(plain);
+    void a_damaged_frame_is_never_delivered() throws Exception {
+        byte[] plain = new Frame(true, 7, Messages.DCS_REQUEST, new byte[] {1, 2, 3}).bytes();
+        byte[] sealed = FrameCipher.forEncryption(KEY).next(plain);
         Mutations.check(
                 ByteBuffer.allocate(Integer.BYTES + sealed.length)
                         .putInt(sealed.length)
@@ -29,7 +29,7 @@ class FrameMutationTest {
                 input -> {
                     DataInputStream in = new DataInputStream(new ByteArrayInputStream(input));
                     try {
-                        assertThat(Frame.read(in, FrameCipher.opening(KEY), _ -> true).bytes())
+                        assertThat(Frame.read(in, FrameCipher.forDecryption(KEY), _ -> true).bytes())
                                 .isEqualTo(plain);
                     } catch (EOFException _) {
                         // This is how every connection ends.
@@ -38,7 +38,7 @@ class FrameMutationTest {
     }
 
     @Test
-    void aDamagedMessageIsRejectedWithAMessage() throws Exception {
+    void a_damaged_message_is_rejected_with_a_message() throws Exception {
         RequestVoteRequest vote =
                 RequestVoteRequest.newBuilder()
                         .setGroupId("tamada")

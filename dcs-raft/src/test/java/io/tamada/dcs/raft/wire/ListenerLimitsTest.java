@@ -31,9 +31,9 @@ class ListenerLimitsTest {
 
     @BeforeEach
     void listen() {
-        listener.answer(ECHO, request -> request.answer(ECHO, request.body()));
-        listener.answer(NEVER_ANSWERED, _ -> {});
-        listener.answer(LARGE_ANSWER, request -> request.answer(ECHO, new byte[MEGABYTE]));
+        listener.registerHandler(ECHO, request -> request.answer(ECHO, request.body()));
+        listener.registerHandler(NEVER_ANSWERED, _ -> {});
+        listener.registerHandler(LARGE_ANSWER, request -> request.answer(ECHO, new byte[MEGABYTE]));
         listener.start();
     }
 
@@ -65,7 +65,7 @@ class ListenerLimitsTest {
     }
 
     @Test
-    void requestsInProgressAreLimitedInSum() throws Exception {
+    void requests_in_progress_are_limited_in_sum() throws Exception {
         Link peer = connect();
         List<Link> greedy = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -78,7 +78,7 @@ class ListenerLimitsTest {
     }
 
     @Test
-    void responsesThatAreNotReadAreLimited() throws Exception {
+    void responses_that_are_not_read_are_limited() throws Exception {
         Link deaf = network.connect(at, 20_000);
         links.add(deaf);
         deaf.start(
@@ -101,7 +101,7 @@ class ListenerLimitsTest {
     }
 
     @Test
-    void answeredRequestsFreeTheirMemory() throws Exception {
+    void answered_requests_free_their_memory() throws Exception {
         Link peer = connect();
         for (int sent = 0; sent < 2 * Listener.BACKLOG_BYTES; sent += MEGABYTE) {
             echo(peer, MEGABYTE);
@@ -109,7 +109,7 @@ class ListenerLimitsTest {
     }
 
     @Test
-    void idleLinksMakeRoomForAPeer() throws Exception {
+    void idle_links_make_room_for_a_peer() throws Exception {
         for (int i = 0; i < Listener.LINKS_MAX; i++) {
             echo(connect(), 1);
         }

@@ -11,11 +11,11 @@ import java.util.function.Predicate;
 public final class PartitionedNetwork extends Network {
 
     private final Set<Link> open = ConcurrentHashMap.newKeySet();
-    private volatile Protection current;
+    private volatile ConnectionSecurity current;
     private volatile Predicate<Address> reachable = _ -> true;
     private volatile boolean listening = true;
 
-    public PartitionedNetwork(Protection protection) {
+    public PartitionedNetwork(ConnectionSecurity protection) {
         super(protection);
         current = protection;
     }
@@ -34,8 +34,8 @@ public final class PartitionedNetwork extends Network {
     }
 
     @Override
-    public void protect(Protection changed) {
-        super.protect(changed);
+    public void setProtection(ConnectionSecurity changed) {
+        super.setProtection(changed);
         current = changed;
     }
 

@@ -9,11 +9,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PartitionedNetworkTest {
-    private static final Protection PASSWORD =
-            new Protection(List.of(GroupSecret.of("secret")), null, true);
+    private static final ConnectionSecurity PASSWORD =
+            new ConnectionSecurity(List.of(GroupSecret.of("secret")), null, true);
 
     @Test
-    void aConnectionDoesNotSurviveACutDuringItsHandshake() {
+    void a_connection_does_not_survive_a_cut_during_its_handshake() {
         PartitionedNetwork client = new PartitionedNetwork(PASSWORD);
         Network server =
                 new Network(PASSWORD) {

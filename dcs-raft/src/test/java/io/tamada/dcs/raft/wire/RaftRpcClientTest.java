@@ -41,11 +41,11 @@ class RaftRpcClientTest {
     }
 
     @Test
-    void aCandidateNeitherWaitsForAPeerNorSkipsIt() throws Exception {
+    void a_candidate_neither_waits_for_a_peer_nor_skips_it() throws Exception {
         RaftRpcClient client = client(false);
         CompletableFuture<Object> response = new CompletableFuture<>();
         int type = Messages.typeOf(PING);
-        listener.answer(type, request -> request.answer(type, request.body()));
+        listener.registerHandler(type, request -> request.answer(type, request.body()));
 
         assertThat(client.checkConnection(peer)).isTrue();
         assertThat(client.checkConnection(peer, true)).isTrue();
@@ -56,7 +56,7 @@ class RaftRpcClientTest {
     }
 
     @Test
-    void aLeaderDoesNotWaitForAPeer() {
+    void a_leader_does_not_wait_for_a_peer() {
         RaftRpcClient client = client(true);
 
         assertThat(client.checkConnection(peer)).isFalse();

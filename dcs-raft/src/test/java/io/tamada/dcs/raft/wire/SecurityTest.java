@@ -38,11 +38,11 @@ class SecurityTest {
     void listen() throws IOException {
         at = new Address("127.0.0.1", FreePorts.next());
         Listener started = Listener.bind(listening, at);
-        started.answer(
-                Messages.ASK,
+        started.registerHandler(
+                Messages.DCS_REQUEST,
                 question -> {
                     heard.add(new String(question.body(), StandardCharsets.UTF_8));
-                    question.answer(Messages.ASK, "yes".getBytes(StandardCharsets.UTF_8));
+                    question.answer(Messages.DCS_REQUEST, "yes".getBytes(StandardCharsets.UTF_8));
                 });
         started.start();
         listener = started;
@@ -65,10 +65,10 @@ class SecurityTest {
         try (Caller caller = new Caller(network, timer, 20_000, 20_000)) {
             caller.call(
                     at,
-                    Messages.ASK,
+                    Messages.DCS_REQUEST,
                     text.getBytes(StandardCharsets.UTF_8),
                     20_000,
-                    new Caller.Answer() {
+                    new Caller.ResponseCallback() {
                         @Override
                         public void answered(int type, byte[] body) {
                             answer.complete(new String(body, StandardCharsets.UTF_8));
@@ -84,20 +84,20 @@ class SecurityTest {
     }
 
     @Test
-    void whoKnowsThePasswordIsHeard() throws Exception {
+    void a_peer_with_the_password_is_accepted() throws Exception {
         assertThat(ask(network("secret"), "hello")).isEqualTo("yes");
         assertThat(heard).containsExactly("hello");
     }
 
     @Test
-    void whoDoesNotIsNotHeard() throws Exception {
+    void a_peer_without_the_password_is_rejected() throws Exception {
         assertThat(ask(network("guess"), "hello")).startsWith("failed").contains("password");
         assertThat(ask(network(""), "hello")).startsWith("failed");
         assertThat(heard).isEmpty();
     }
 
     @Test
-    void aClosedConnectionIsNotARejectedPassword() throws Exception {
+    void a_closed_connection_is_not_a_rejected_password() throws Exception {
         try (ServerSocket closing = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             at = new Address("127.0.0.1", closing.getLocalPort());
             Thread.ofVirtual()
@@ -117,23 +117,23 @@ class SecurityTest {
     }
 
     @Test
-    void onlyANodeOfAnotherGroupIsTurnedAway() throws Exception {
+    void only_a_node_of_another_group_is_turned_away() throws Exception {
         Network caller = network("secret");
-        caller.belongTo(new GroupId(1));
+        caller.setGroup(new GroupId(1));
         assertThat(ask(caller, "to a node without an ID")).isEqualTo("yes");
-        listening.belongTo(new GroupId(1));
+        listening.setGroup(new GroupId(1));
         assertThat(ask(caller, "same group")).isEqualTo("yes");
         assertThat(ask(network("secret"), "from a client")).isEqualTo("yes");
 
-        caller.belongTo(new GroupId(2));
+        caller.setGroup(new GroupId(2));
         assertThat(ask(caller, "foreign")).contains("Raft group 0000000000000001");
         assertThat(heard).doesNotContain("foreign");
     }
 
     @Test
-    void aForeignNodeIsCutOffWhenTheIdIsLearned() throws Exception {
+    void a_foreign_node_is_cut_off_when_the_id_is_learned() throws Exception {
         Network caller = network("secret");
-        caller.belongTo(new GroupId(2));
+        caller.setGroup(new GroupId(2));
         try (Link link = caller.connect(at, 20_000)) {
             CountDownLatch closed = new CountDownLatch(1);
             link.start(
@@ -146,15 +146,15 @@ class SecurityTest {
                             closed.countDown();
                         }
                     });
-            listening.belongTo(new GroupId(1));
+            listening.setGroup(new GroupId(1));
             assertThat(closed.await(30, TimeUnit.SECONDS)).isTrue();
         }
     }
 
     /// A version without group IDs sends a number that is random throughout.
     @Test
-    void anOlderVersionIsHeardByANodeWithAnId() throws Exception {
-        listening.belongTo(new GroupId(1));
+    void an_older_version_is_accepted_by_a_node_with_a_group_id() throws Exception {
+        listening.setGroup(new GroupId(1));
         GroupSecret secret = GroupSecret.of("secret");
         byte[] ours = new byte[32];
         new Random(1).nextBytes(ours);
@@ -171,12 +171,12 @@ class SecurityTest {
             assertThat(in.readNBytes(32)).isEqualTo(secret.derive("server proof", ours, theirs));
 
             byte[] frame =
-                    FrameCipher.sealing(secret.derive("client to server", ours, theirs))
+                    FrameCipher.forEncryption(secret.derive("client to server", ours, theirs))
                             .next(
                                     new Frame(
                                                     true,
                                                     1,
-                                                    Messages.ASK,
+                                                    Messages.DCS_REQUEST,
                                                     "old".getBytes(StandardCharsets.UTF_8))
                                             .bytes());
             out.writeInt(frame.length);
@@ -186,7 +186,7 @@ class SecurityTest {
     }
 
     @Test
-    void noiseIsTurnedAwayAndHarmsNobody() throws Exception {
+    void random_bytes_are_rejected_without_harm() throws Exception {
         Random random = new Random(4);
         for (int i = 0; i < 50; i++) {
             try (Socket socket = new Socket(at.host(), at.port())) {
@@ -206,7 +206,7 @@ class SecurityTest {
     }
 
     @Test
-    void whoConnectsAndSaysNothingKeepsNobodyOut() throws Exception {
+    void idle_unauthenticated_connections_do_not_block_a_peer() throws Exception {
         List<Socket> silent = new ArrayList<>();
         try {
             for (int i = 0; i < 40; i++) {
@@ -223,7 +223,7 @@ class SecurityTest {
     /// A recording of a whole conversation is worth nothing: the other side's random number is
     /// another one.
     @Test
-    void aReplayedConversationIsTurnedAway() throws Exception {
+    void a_replayed_conversation_is_turned_away() throws Exception {
         byte[] recorded = new byte[36 + 32];
         try (Socket socket = new Socket(at.host(), at.port())) {
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
@@ -250,23 +250,23 @@ class SecurityTest {
     }
 
     @Test
-    void aFrameThatIsRepeatedChangedOrLeftOutDoesNotOpen() throws IOException {
+    void a_repeated_changed_or_dropped_frame_fails_authentication() throws IOException {
         byte[] key = new byte[32];
-        FrameCipher sealing = FrameCipher.sealing(key);
+        FrameCipher sealing = FrameCipher.forEncryption(key);
         byte[] first = sealing.next("first".getBytes(StandardCharsets.UTF_8));
         byte[] second = sealing.next("second".getBytes(StandardCharsets.UTF_8));
-        FrameCipher opening = FrameCipher.opening(key);
+        FrameCipher opening = FrameCipher.forDecryption(key);
         assertThat(new String(opening.next(first), StandardCharsets.UTF_8)).isEqualTo("first");
         assertThatThrownBy(() -> opening.next(first)).isInstanceOf(IOException.class);
-        FrameCipher skipping = FrameCipher.opening(key);
+        FrameCipher skipping = FrameCipher.forDecryption(key);
         assertThatThrownBy(() -> skipping.next(second)).isInstanceOf(IOException.class);
-        FrameCipher changed = FrameCipher.opening(key);
+        FrameCipher changed = FrameCipher.forDecryption(key);
         first[2] ^= 1;
         assertThatThrownBy(() -> changed.next(first)).isInstanceOf(IOException.class);
     }
 
     @Test
-    void aTakenPortIsOneSentence() {
+    void a_port_in_use_is_reported_in_one_sentence() {
         assertThatThrownBy(() -> Listener.bind(network("secret"), at))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(at.toString())

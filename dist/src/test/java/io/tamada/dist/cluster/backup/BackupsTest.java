@@ -100,7 +100,7 @@ class BackupsTest {
     }
 
     @Test
-    void pgBackRestRestoresAfterAFailoverDuringAnOutageOfTheRepository() throws Exception {
+    void pgbackrest_restores_after_a_failover_during_an_outage_of_the_repository() throws Exception {
         Cluster cluster =
                 clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).build();
         for (Member member : cluster.members()) {
@@ -180,7 +180,7 @@ class BackupsTest {
     }
 
     @Test
-    void barmanRestoresAfterARefusedSwitchoverAndAFailover() throws Exception {
+    void barman_restores_after_a_refused_switchover_and_a_failover() throws Exception {
         Path allowed = folder.resolve("allowed");
         Cluster cluster =
                 clusters.in(folder)

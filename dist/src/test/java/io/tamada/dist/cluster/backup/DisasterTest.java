@@ -66,7 +66,7 @@ class DisasterTest {
     }
 
     @Test
-    void aMemberWithRemainsOfItsDataIsReinitialized() throws Exception {
+    void a_member_with_remains_of_its_data_is_reinitialized() throws Exception {
         Cluster cluster = sample();
         Member member = cluster.standbys().getFirst();
         member.stop();
@@ -85,7 +85,7 @@ class DisasterTest {
     }
 
     @Test
-    void theFormerPrimaryIsPromotedByHandWithoutTheDcs() throws Exception {
+    void the_former_primary_is_promoted_by_hand_without_the_dcs() throws Exception {
         Cluster cluster = sample();
         Member former = cluster.awaitPrimary();
         List<Member> others = cluster.standbys();
@@ -113,7 +113,7 @@ class DisasterTest {
     }
 
     @Test
-    void twoOfThreeMachinesAreGoneForGood() throws Exception {
+    void the_cluster_recovers_from_the_permanent_loss_of_two_of_three_hosts() throws Exception {
         Cluster cluster = sample();
         Member left = cluster.standbys().getFirst();
         changeConfiguration(cluster);
@@ -164,7 +164,7 @@ class DisasterTest {
     }
 
     @Test
-    void theEmbeddedDcsLosesItsData() throws Exception {
+    void the_cluster_recovers_after_the_embedded_dcs_loses_its_data() throws Exception {
         Cluster cluster = sample();
         changeConfiguration(cluster);
         Member[] all = primaryFirst(cluster);
@@ -180,7 +180,7 @@ class DisasterTest {
     }
 
     @Test
-    void aRestoredDcsNamesAMemberThatNoLongerLeads() throws Exception {
+    void no_commit_is_lost_when_a_restored_dcs_names_a_former_leader() throws Exception {
         Cluster cluster = sample();
         changeConfiguration(cluster);
         Member stale = cluster.awaitPrimary();
@@ -212,7 +212,7 @@ class DisasterTest {
     }
 
     @Test
-    void theSampleIsRestoredFromABackup() throws Exception {
+    void the_sample_is_restored_from_a_backup() throws Exception {
         Cluster cluster = started(archiving(sampleSettings()));
         createArchive(cluster);
         changeConfiguration(cluster);
@@ -235,7 +235,7 @@ class DisasterTest {
     /// Three disasters in a row, so it needs more time than the others.
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void theStoreLosesItsDataAndThenEverybodyDoes() throws Exception {
+    void the_cluster_recovers_from_the_loss_of_the_dcs_data_and_then_of_all_data() throws Exception {
         EtcdServer store = clusters.etcd(folder);
         Cluster cluster = archiving(clusters.in(folder).members(2).dcs(Dcs.etcd(store.port())));
         cluster.start();

@@ -54,7 +54,7 @@ class RestoreTest {
     }
 
     @Test
-    void noOtherMemberRunsInitdbWhileTheRestoreFails() throws Exception {
+    void no_other_member_runs_initdb_while_the_restore_fails() throws Exception {
         Cluster cluster = clusters.in(folder).start();
         Member first = setToRestore(cluster, "test -e repaired && cp -aT backup data");
         List<Member> others = cluster.membersExcept(first);
@@ -79,7 +79,7 @@ class RestoreTest {
     }
 
     @Test
-    void aCopyDoesNotArchiveAlthoughItsAgentWasKilledAndSaysSo() throws Exception {
+    void a_copy_does_not_archive_although_its_agent_was_killed_and_says_so() throws Exception {
         Cluster cluster = clusters.in(folder).members(1).start();
         Member only = cluster.awaitPrimary();
         cluster.ctl(

@@ -80,7 +80,7 @@ class CitusTest {
     }
 
     @Test
-    void theTableOfNodesFollowsThePrimaries() throws Exception {
+    void pg_dist_node_follows_the_primaries() throws Exception {
         awaitTable(workers.awaitPrimary());
         int row = node(workers.awaitPrimary()).id();
         Member first = workers.awaitPrimary();
@@ -121,7 +121,7 @@ class CitusTest {
 
     @Test
     @Tag("full")
-    void aDatabaseThatIsAddedToTheListIsCreatedAndFollowsThePrimaries() throws Exception {
+    void a_database_that_is_added_to_the_list_is_created_and_follows_the_primaries() throws Exception {
         awaitTable(workers.awaitPrimary());
         sql("UPDATE pg_dist_authinfo SET authinfo = 'sslcert=own.crt'");
         for (Cluster group : List.of(workers, coordinators)) {
@@ -163,7 +163,7 @@ class CitusTest {
 
     @Test
     @Tag("full")
-    void twoGroupsSwitchOverAtOnceWithoutClientErrors() throws Exception {
+    void two_groups_switch_over_at_once_without_client_errors() throws Exception {
         List<Cluster> both = List.of(workers, secondGroup());
         AtomicBoolean over = new AtomicBoolean();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -198,7 +198,7 @@ class CitusTest {
 
     @Test
     @Tag("full")
-    void aGroupFailsOverWhileAnotherWaitsForAQueryThatCannotBeTerminated() throws Exception {
+    void a_group_fails_over_while_another_waits_for_a_query_that_cannot_be_terminated() throws Exception {
         Cluster second = secondGroup();
         workers.awaitSynchronousStandby();
         second.awaitSynchronousStandby();
@@ -219,7 +219,7 @@ class CitusTest {
 
     @Test
     @Tag("full")
-    void aRetiredGroupIsRemovedWhenItHasNoShardsAndStaysRemoved() throws Exception {
+    void a_retired_group_is_removed_when_it_has_no_shards_and_stays_removed() throws Exception {
         Member primary = workers.awaitPrimary();
         awaitTable(primary);
         sql("INSERT INTO pg_dist_placement VALUES (1, 1), (2, 1)");

@@ -149,7 +149,7 @@ class CancelledCommitTest {
     }
 
     @Test
-    void aCancelledWaitIsAnUnknownOutcomeUnlessTheAgentHasReleasedIt() throws Exception {
+    void a_cancelled_wait_is_an_unknown_outcome_unless_the_agent_has_released_it() throws Exception {
         Cluster cluster = withoutStandby();
         Member primary = cluster.awaitPrimary();
         Map<String, String> outcomes = new LinkedHashMap<>();
@@ -183,7 +183,7 @@ class CancelledCommitTest {
     }
 
     @Test
-    void aTimeoutIsAnUnknownOutcomeWithoutStrictModeToo() throws Exception {
+    void a_timeout_is_an_unknown_outcome_without_strict_mode_too() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(2)

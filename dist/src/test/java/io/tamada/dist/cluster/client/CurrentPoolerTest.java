@@ -29,7 +29,7 @@ class CurrentPoolerTest extends PoolerTest {
     /// lookup.
     @ParameterizedTest
     @ValueSource(strings = {"scram-sha-256", "trust"})
-    void anAdminLoginThatNeedsTheDatabaseIsAnAlarm(String method) throws Exception {
+    void an_admin_login_that_needs_the_database_is_an_alarm(String method) throws Exception {
         Cluster cluster = startOneMember();
         Member member = cluster.awaitPrimary();
         PgBouncer pooler = beside(member);

@@ -28,7 +28,7 @@ class FailedCallbackTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void theAlarmPreventsNoChangeOfLeaderAndItsRemedyWorks() throws Exception {
+    void the_alarm_prevents_no_change_of_leader_and_its_remedy_works() throws Exception {
         Path script = Files.writeString(folder.resolve("move-address"), SCRIPT);
         assertThat(script.toFile().setExecutable(true)).isTrue();
         Cluster cluster =

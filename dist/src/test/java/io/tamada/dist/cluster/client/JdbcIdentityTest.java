@@ -84,7 +84,7 @@ class JdbcIdentityTest {
     /// The clusters have the same scope, member name, timeline and login.
     @ParameterizedTest
     @ValueSource(strings = {"Tamada", "Patroni"})
-    void anotherClusterAtTheAddressIsRefusedUntilItIsAccepted(String software) throws Exception {
+    void another_cluster_at_the_address_is_refused_until_it_is_accepted(String software) throws Exception {
         Member lost = JdbcTest.start(site("own"), software).awaitPrimary();
         String api = lost.restAddress();
         List<DataSource> pools =
@@ -143,7 +143,7 @@ class JdbcIdentityTest {
     }
 
     @Test
-    void aPoolFollowsASwitchoverBetweenSites() throws Exception {
+    void a_pool_follows_a_switchover_between_sites() throws Exception {
         Cluster east = site("east").settings("scope: east").start();
         Member first = east.awaitPrimary();
         Cluster west =
@@ -172,7 +172,7 @@ class JdbcIdentityTest {
     }
 
     @Test
-    void aPublishedNameAbortsNothingAndIsNotTheOneVerified() throws Exception {
+    void a_published_host_name_aborts_no_connection_and_is_not_used_for_verification() throws Exception {
         Certificates authority = Certificates.authority(folder.resolve("ca"));
         Certificates.Signed tls = authority.sign("pg", "localhost");
         Files.setPosixFilePermissions(tls.key(), PosixFilePermissions.fromString("rw-------"));
@@ -208,7 +208,7 @@ class JdbcIdentityTest {
     }
 
     @Test
-    void aRevokedFunctionHidesOnlyItsOwnFact() throws Exception {
+    void a_revoked_function_hides_only_its_own_fact() throws Exception {
         Member member = site("own").start().awaitPrimary();
         ServerSocket silent =
                 clusters.closing(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
@@ -231,7 +231,7 @@ class JdbcIdentityTest {
     }
 
     @Test
-    void poolsFollowAMajorUpgradeAndItsRollback() throws Exception {
+    void pools_follow_a_major_upgrade_and_its_rollback() throws Exception {
         Cluster cluster = site("own").members(2).start();
         Member leader = cluster.awaitPrimary();
         List<DataSource> pools =

@@ -52,7 +52,7 @@ class JdbcPoolTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Tamada", "Patroni"})
-    void allThreadsWriteAgainAfterEachPromotion(String software) throws Exception {
+    void all_threads_write_again_after_each_promotion(String software) throws Exception {
         Path java = java17();
         try (Stream<Path> jars = Files.list(BUILT.resolve("lib"))) {
             assertThat(

@@ -76,7 +76,7 @@ class JdbcSpringBootTest {
     }
 
     @Test
-    void theApplicationKeepsEveryPurchaseThroughAFailover() throws Exception {
+    void the_application_keeps_every_purchase_through_a_failover() throws Exception {
         Cluster cluster = members(2).dynamic("synchronous_mode: true").start();
         cluster.awaitSynchronousStandby();
         Member old = cluster.awaitPrimary();
@@ -100,7 +100,7 @@ class JdbcSpringBootTest {
     }
 
     @Test
-    void flywayTakesTheUrlThroughItsOwnApi() throws Exception {
+    void flyway_takes_the_url_through_its_own_api() throws Exception {
         Cluster cluster = members(1).start();
         Member primary = cluster.awaitPrimary();
         primary.query(EMPTY_SCHEMA);

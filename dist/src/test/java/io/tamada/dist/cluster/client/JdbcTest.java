@@ -115,7 +115,7 @@ class JdbcTest {
     }
 
     @Test
-    void callsOnAFrozenPrimaryEndWhenAnotherMemberLeads() throws Exception {
+    void calls_on_a_frozen_primary_end_when_another_member_leads() throws Exception {
         Certificates.Signed tls =
                 Certificates.authority(folder.resolve("ca")).sign("pg", "127.0.0.1");
         Files.setPosixFilePermissions(tls.key(), PosixFilePermissions.fromString("rw-------"));
@@ -232,7 +232,7 @@ class JdbcTest {
 
     @Test
     @Tag("full")
-    void aPrimaryWithoutAgentsKeepsItsConnectionsAndGetsNewOnes() throws Exception {
+    void a_primary_without_agents_keeps_its_connections_and_gets_new_ones() throws Exception {
         Cluster cluster = twoMembers().membersOnOnePort(2).start();
         Member primary = cluster.awaitPrimary();
         Member standby = cluster.membersExcept(primary).getFirst();
@@ -278,7 +278,7 @@ class JdbcTest {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"Tamada", "Patroni"})
-    void anApplicationStartsDuringADcsOutageInFailsafeMode(String software) throws Exception {
+    void an_application_starts_during_a_dcs_outage_in_failsafe_mode(String software) throws Exception {
         EtcdServer etcd = clusters.etcd(folder);
         Cluster cluster =
                 start(
@@ -311,7 +311,7 @@ class JdbcTest {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"Tamada", "Patroni"})
-    void standbysServeWhileTheyAreEligible(String software) throws Exception {
+    void standbys_serve_while_they_are_eligible(String software) throws Exception {
         Cluster cluster = start(twoMembers(), software);
         Member primary = cluster.awaitPrimary();
         Member standby = cluster.membersExcept(primary).getFirst();
@@ -346,7 +346,7 @@ class JdbcTest {
 
     @Test
     @Tag("full")
-    void theRestApiCanRequireAClientCertificate() throws Exception {
+    void the_rest_api_can_require_a_client_certificate() throws Exception {
         Certificates authority = Certificates.authority(folder.resolve("ca"));
         Certificates.Signed own = authority.sign("member", "127.0.0.1");
         Certificates.Signed client = authority.signRsa("application", "127.0.0.1");

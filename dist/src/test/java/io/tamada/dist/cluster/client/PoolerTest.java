@@ -158,7 +158,7 @@ class PoolerTest {
     }
 
     @Test
-    void stoppingAgentsCausesNoClientError() throws Exception {
+    void stopping_agents_causes_no_client_error() throws Exception {
         Cluster cluster = start("pause_timeout: 30");
         Member old = cluster.awaitPrimary();
         Member next = cluster.standbys().getFirst();
@@ -202,7 +202,7 @@ class PoolerTest {
 
     @Test
     @Tag("full")
-    void aFailedReloadIsAnAlarmAndIsRepeated() throws Exception {
+    void a_failed_reload_is_an_alarm_and_is_repeated() throws Exception {
         Cluster cluster = start("pause_timeout: 30");
         Member old = cluster.awaitPrimary();
         Member next = cluster.standbys().getFirst();
@@ -222,7 +222,7 @@ class PoolerTest {
 
     @Test
     @Tag("full")
-    void aPoolerThatCannotBeControlledIsAnAlarmAndAnOperatorsPauseIsKept() throws Exception {
+    void a_pooler_that_cannot_be_controlled_is_an_alarm_and_an_operators_pause_is_kept() throws Exception {
         Cluster cluster = start("pause_timeout: 30");
         Member member = cluster.standbys().getFirst();
         PgBouncer pooler = beside(member);
@@ -255,7 +255,7 @@ class PoolerTest {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(booleans = {true, false})
-    void othersResumeWhenTheLeadersAgentIsKilledInThePause(boolean returns) throws Exception {
+    void others_resume_when_the_leaders_agent_is_killed_in_the_pause(boolean returns) throws Exception {
         Cluster cluster =
                 start(
                         "pause_timeout: 60, resume_timeout: 600",
@@ -277,7 +277,7 @@ class PoolerTest {
 
     @Test
     @Tag("full")
-    void theClientsOfAStandbyClusterFollowItsLeader() throws Exception {
+    void the_clients_of_a_standby_cluster_follow_its_leader() throws Exception {
         Member source =
                 clusters.in(Files.createDirectory(folder.resolve("source")))
                         .members(1)
@@ -328,7 +328,7 @@ class PoolerTest {
     /// One agent misses the promotion, and learns from its PgBouncer what is left to do.
     @Test
     @Tag("full")
-    void clientsAreToldOfTheDemotionAndPromotionOfTheirSite() throws Exception {
+    void clients_are_notified_of_the_demotion_and_promotion_of_their_site() throws Exception {
         Cluster cluster = start("pause_timeout: 30");
         Member leader = cluster.awaitPrimary();
         Member other = cluster.standbys().getFirst();
@@ -377,7 +377,7 @@ class PoolerTest {
 
     @Test
     @Tag("full")
-    void processesThatShareAPortArePausedOnlyThroughTheirSockets() throws Exception {
+    void processes_that_share_a_port_are_paused_only_through_their_sockets() throws Exception {
         Cluster cluster = builder().members(1).build();
         Member member = cluster.members().getFirst();
         PgBouncer first = clusters.closing(new PgBouncer(member, "pause_timeout: 30"));
@@ -429,7 +429,7 @@ class PoolerTest {
     /// The agent is not in the group through which PgBouncer reads the include file.
     @Test
     @Tag("full")
-    void theIncludeFileKeepsTheGroupOfAPoolerUnderItsOwnAccount() throws Exception {
+    void the_include_file_keeps_the_group_of_a_pooler_under_its_own_account() throws Exception {
         assumeTrue(
                 SecondAccount.canRun(program()),
                 "PgBouncer's own account needs subordinate IDs and newuidmap");
@@ -463,7 +463,7 @@ class PoolerTest {
 
     @Test
     @Tag("full")
-    void connectionsSurviveASwitchoverAndARestartAndALongTransactionAbandonsThem()
+    void connections_survive_a_switchover_and_a_restart_and_a_long_transaction_abandons_them()
             throws Exception {
         Cluster cluster = start("pause_timeout: 3");
         Member old = cluster.awaitPrimary();
@@ -489,7 +489,7 @@ class PoolerTest {
 
     @Test
     @Tag("full")
-    void aForcedSwitchoverAbortsALongTransactionAndIgnoresAFrozenPooler() throws Exception {
+    void a_forced_switchover_aborts_a_long_transaction_and_ignores_a_frozen_pooler() throws Exception {
         Cluster cluster = start("pause_timeout: 3, on_pause_timeout: force");
         Member old = cluster.awaitPrimary();
         Member next = cluster.standbys().getFirst();
@@ -506,7 +506,7 @@ class PoolerTest {
 
     @Test
     @Tag("full")
-    void aFailoverDropsConnectionsThatHangOnTheOldPrimary() throws Exception {
+    void a_failover_drops_connections_that_hang_on_the_old_primary() throws Exception {
         Cluster cluster = start("pause_timeout: 3");
         Member old = cluster.awaitPrimary();
         Member next = cluster.standbys().getFirst();
@@ -530,7 +530,7 @@ class PoolerTest {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(booleans = {true, false})
-    void aPoolerIsResumedWhenItsAgentIsKilledOrFrozen(boolean killed) throws Exception {
+    void a_pooler_is_resumed_when_its_agent_is_killed_or_frozen(boolean killed) throws Exception {
         Cluster cluster = builder().build();
         addPoolers(cluster, "pause_timeout: 200, resume_timeout: " + (killed ? 600 : 3));
         Member primary = started(cluster).awaitPrimary();
@@ -564,7 +564,7 @@ class PoolerTest {
     @ParameterizedTest
     @Tag("full")
     @EnumSource(Step.class)
-    void noPoolerStaysPausedWhenTheAgentsAreKilledDuringASwitchover(Step step) throws Exception {
+    void no_pooler_stays_paused_when_the_agents_are_killed_during_a_switchover(Step step) throws Exception {
         Path promoting = folder.resolve("promoting");
         Cluster cluster =
                 start(

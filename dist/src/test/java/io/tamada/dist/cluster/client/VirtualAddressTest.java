@@ -37,7 +37,7 @@ class VirtualAddressTest {
     @TempDir private Path folder;
 
     @Test
-    void vipManagerFollowsTheLeadersKey() throws Exception {
+    void vip_manager_follows_the_leaders_key() throws Exception {
         Path vipManager = Programs.unpacked("vip-manager", "usr/bin/vip-manager");
         write("vip-manager", Files.readString(INTEGRATIONS.resolve("vip-manager/vip-manager")));
         // As Debian's unit does it.

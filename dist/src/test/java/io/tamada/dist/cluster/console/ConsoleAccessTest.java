@@ -59,7 +59,7 @@ class ConsoleAccessTest {
     }
 
     @Test
-    void itWorksOverHttps() throws Exception {
+    void the_console_works_over_https() throws Exception {
         try (Cluster secure = CLUSTERS.in(folder.resolve("secure")).members(2).build()) {
             Certificates authority = Certificates.authority(folder.resolve("pki"));
             for (Member member : secure.members()) {
@@ -78,7 +78,7 @@ class ConsoleAccessTest {
     }
 
     @Test
-    void anActionNeedsTheBrowsersClientCertificate() throws Exception {
+    void an_action_needs_the_browsers_client_certificate() throws Exception {
         assumeTrue(Programs.find("pk12util").isPresent(), "libnss3-tools is not installed");
         Certificates authority = Certificates.authority(folder.resolve("client-pki"));
         Certificates.Signed own = authority.sign("member", "127.0.0.1");
@@ -120,7 +120,7 @@ class ConsoleAccessTest {
     }
 
     @Test
-    void itCommandsAMemberThatRunsPatroni() throws Exception {
+    void the_console_controls_a_patroni_member() throws Exception {
         Software software = Programs.patroni();
         Path own = Files.createDirectory(folder.resolve("mixed"));
         try (Cluster mixed = Backends.on("etcd", CLUSTERS, own).members(2).build()) {
@@ -151,7 +151,7 @@ class ConsoleAccessTest {
     }
 
     @Test
-    void withAuthenticatedReadsItShowsNothingWithoutThePassword() throws IOException {
+    void with_authenticated_reads_the_console_shows_nothing_without_the_password() throws IOException {
         Member host = cluster.standbys().getFirst();
         authenticateReads(host, true);
         try {
@@ -172,7 +172,7 @@ class ConsoleAccessTest {
 
     @Test
     @Tag("full")
-    void aMemberThatDoesNotAdmitTheOthersIsReportedAsNotChecked() throws IOException {
+    void a_member_that_does_not_admit_the_others_is_reported_as_not_checked() throws IOException {
         Member closed = cluster.standbys().getFirst();
         closed.edit("restapi: {allowlist: [192.0.2.1]}");
         closed.stop();
@@ -202,7 +202,7 @@ class ConsoleAccessTest {
     }
 
     @Test
-    void itWorksBehindAProxyWithAPathPrefix() throws IOException {
+    void the_console_works_behind_a_proxy_with_a_path_prefix() throws IOException {
         Member host = cluster.standbys().getFirst();
         try (ReverseProxy proxy = new ReverseProxy(host.rest().uri("/"))) {
             browser.open(proxy.uri("/console"));

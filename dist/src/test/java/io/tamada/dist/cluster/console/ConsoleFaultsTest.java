@@ -70,7 +70,7 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void aDialogWhoseFirstRequestFailsOffersToTryAgain() throws IOException {
+    void a_dialog_whose_first_request_fails_offers_to_try_again() throws IOException {
         browser.run(
                 "const f = fetch; window.restore = () => { window.fetch = f; }; window.fetch = (url, options) => url.includes('/plan') ? Promise.reject(new Error()) : f(url, options)");
         page.press("Switchover…");
@@ -87,7 +87,7 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void theEditorKeepsEditsAfterEscapeAndRefusesADuplicateKey() throws IOException {
+    void the_editor_keeps_edits_after_escape_and_refuses_a_duplicate_key() throws IOException {
         page.press("Edit configuration…");
         page.signIn();
         page.awaitText("#dialog-go:enabled", "Show the change");
@@ -101,7 +101,7 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void aChangeDuringThePasswordPromptIsAskedAboutAndACancellationIsReported() throws IOException {
+    void a_change_during_the_password_prompt_is_asked_about_and_a_cancellation_is_reported() throws IOException {
         page.press("Switchover…");
         page.schedule("2099-01-01T12:00");
         page.confirm("Switch over");
@@ -125,7 +125,7 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void anOverriddenSettingNeedsAConfirmationAndItsValuesFitAPhone() throws IOException {
+    void an_overridden_setting_needs_a_confirmation_and_its_values_fit_a_phone() throws IOException {
         browser.use("light", 320, 900);
         page.press("Edit configuration…");
         page.signIn();
@@ -144,7 +144,7 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void aReinitAsksAgainIfItWouldBlockCommitsAfterThePasswordPrompt() throws Exception {
+    void a_reinit_asks_again_if_it_would_block_commits_after_the_password_prompt() throws Exception {
         String started = host.startTime();
         cluster.configure(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
         try {
@@ -166,7 +166,7 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void plannedWorkReportsItsEndAndShowsNothingInRed() throws IOException {
+    void planned_work_reports_its_end_and_shows_nothing_in_red() throws IOException {
         browser.run(ConsoleScripts.WATCH_RED);
         page.reinitialize(other);
         page.signIn();
@@ -186,7 +186,7 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void anAbandonedSwitchoverSaysWhyAndAppearsInTheHistory() throws Exception {
+    void an_abandoned_switchover_says_why_and_appears_in_the_history() throws Exception {
         ProcessHandle receiver = walReceiverOf(other);
         Freezer.freeze(receiver);
         try {
@@ -208,7 +208,7 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void aSwitchoverThatComesDueDuringAPauseIsReportedAsMissed() throws Exception {
+    void a_switchover_that_comes_due_during_a_pause_is_reported_as_missed() throws Exception {
         String at = leader.query("select to_json(now() + interval '15 s') #>> '{}'");
         scheduleSwitchover(at);
         cluster.configure(Map.of("pause", true));
@@ -224,7 +224,7 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void aFailoverEndsAScheduledSwitchoverAndEveryLineKeepsItsLegend() throws IOException {
+    void a_failover_ends_a_scheduled_switchover_and_every_line_keeps_its_legend() throws IOException {
         String legend = "figure:has(#lag-chart) .reading";
         page.awaitText(legend, host.name(), other.name());
         scheduleSwitchover("2098-06-01T12:00:00+00:00");
@@ -241,7 +241,7 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void aMemberThatLeavesDuringARefreshIsShownOnce() throws IOException {
+    void a_member_that_leaves_during_a_refresh_is_shown_once() throws IOException {
         browser.run(ConsoleScripts.LEADER_LEAVES);
         page.awaitText("#summary", "of 4 members");
         assertThat(browser.run("return document.querySelectorAll('.member').length"))
@@ -249,7 +249,7 @@ class ConsoleFaultsTest {
     }
 
     @Test
-    void aPageThatLosesItsMemberTurnsRedAndShowsNoGreenLeader() throws IOException {
+    void a_page_that_loses_its_member_turns_red_and_shows_no_green_leader() throws IOException {
         assertThat(browser.run(ConsoleScripts.HEADER_COLORS)).isEqualTo("grey grey green");
         host.killHost();
         try {
@@ -264,7 +264,7 @@ class ConsoleFaultsTest {
     /// This test comes last, because it leaves the cluster broken.
     @Test
     @Order(Integer.MAX_VALUE)
-    void aFailoverProposesTheBestStandbyAndALostMemberLinksToTheOthers() throws Exception {
+    void a_failover_proposes_the_best_standby_and_a_lost_member_links_to_the_others() throws Exception {
         cluster.configure(Map.of("pause", true));
         page.awaitText("#summary", "paused");
         ProcessHandle stalled = walReceiverOf(host);

@@ -77,7 +77,7 @@ class ConsoleTest {
     }
 
     @Test
-    void aSwitchoverIsDoneWithTheKeyboardAlone() throws IOException {
+    void a_switchover_is_done_with_the_keyboard_alone() throws IOException {
         Member before = cluster.awaitPrimary();
         page.tabTo("Switchover…");
         browser.type(ENTER);
@@ -129,7 +129,7 @@ class ConsoleTest {
     }
 
     @Test
-    void twoTabsDoNotOverwriteEachOther() throws IOException {
+    void two_tabs_do_not_overwrite_each_other() throws IOException {
         String first = browser.currentTab();
         openEditor();
         String second = browser.openTab(host.rest().uri("/console/"));
@@ -162,7 +162,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aConcurrentChangeOfAParameterOrAListIsShown() throws Exception {
+    void a_concurrent_change_of_a_parameter_or_a_list_is_shown() throws Exception {
         int limit = Integer.parseInt(cluster.awaitPrimary().query("show max_connections"));
         openEditor();
         page.edit("c.postgresql.parameters.max_connections = 180; c.ignore_slots = [{name: 'b'}]");
@@ -193,7 +193,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aRefusedEditIsNotStoredAndCanBeCorrected() throws IOException {
+    void a_refused_edit_is_not_stored_and_can_be_corrected() throws IOException {
         String stored = host.rest().read("/config");
         openEditor();
         page.edit("c.postgresql.parameters.work_mem = '5MB'");
@@ -220,7 +220,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void markupInTheConfigurationStaysText() throws Exception {
+    void markup_in_the_configuration_stays_text() throws Exception {
         cluster.ctl("edit-config", "--force", "-s", "check_timeline=<b>bold</b>");
         try {
             page.awaitText("#notices", "<b>bold</b>");
@@ -243,7 +243,7 @@ class ConsoleTest {
     }
 
     @Test
-    void aDialogNamesTheSwitchoverThatItWouldReplace() throws IOException {
+    void a_dialog_names_the_switchover_that_it_would_replace() throws IOException {
         Member leader = cluster.awaitPrimary();
         page.press("Switchover…");
         page.schedule("2099-02-02T12:00");
@@ -280,7 +280,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aReinitThatWouldBlockCommitsSaysSo() throws IOException {
+    void a_reinit_that_would_block_commits_says_so() throws IOException {
         Member other = otherStandby();
         Path hold = holdClones(host);
         cluster.configure(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
@@ -317,7 +317,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aSynchronousSwitchoverThreatensNoCommits() throws IOException {
+    void a_synchronous_switchover_threatens_no_commits() throws IOException {
         cluster.configure(Map.of("synchronous_mode", true));
         try {
             cluster.awaitSynchronousStandby();
@@ -346,7 +346,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aLoweredLimitNamesTheOrderOfTheRestarts() throws Exception {
+    void a_lowered_limit_names_the_order_of_the_restarts() throws Exception {
         Member leader = cluster.awaitPrimary();
         int limit = Integer.parseInt(leader.query("show max_connections"));
         setMaxConnections(limit - 5);
@@ -388,7 +388,7 @@ class ConsoleTest {
     }
 
     @Test
-    void aRefreshKeepsTheFocusAndEndsAnOutdatedResult() throws IOException {
+    void a_refresh_keeps_the_focus_and_ends_an_outdated_result() throws IOException {
         page.press("Pause…");
         page.confirm("Pause");
         page.signIn();
@@ -415,7 +415,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aDialogOutlastsARefreshAndReturnsTheFocus() throws IOException {
+    void a_dialog_outlasts_a_refresh_and_returns_the_focus() throws IOException {
         page.press("Restart " + host);
         page.schedule("2099-01-01T12:00");
         page.awaitRefresh();
@@ -426,7 +426,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aCommandOutlivesItsDialogAndItsResultExpires() throws IOException {
+    void a_command_outlives_its_dialog_and_its_result_expires() throws IOException {
         browser.run(ConsoleScripts.SLOW_COMMANDS);
         page.press("Make leader " + host);
         page.confirm("Switch over");
@@ -451,7 +451,7 @@ class ConsoleTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("full")
-    void aLeaderThatEndsAtOnceHasATermOfItsOwn(boolean killed) throws IOException {
+    void a_leader_that_stops_at_once_has_its_own_entry_in_the_history(boolean killed) throws IOException {
         Member first = cluster.awaitPrimary();
         Member brief = otherStandby();
         // Otherwise the first leader may win again.
@@ -487,7 +487,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aMemberThatStopsOrStartsBlamesNoOther() throws IOException {
+    void a_member_that_stops_or_starts_blames_no_other() throws IOException {
         page.press("Edit configuration…");
         page.declineSignIn();
         page.awaitText("#dialog-error", "You need to sign in");
@@ -507,7 +507,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aMemberIsDrainedAndTaggedFromHere() throws Exception {
+    void a_member_is_drained_and_tagged_in_the_console() throws Exception {
         page.press("Drain " + host.name());
         page.confirm("Drain");
         page.signIn();
@@ -527,7 +527,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void whatIsPlannedIsShownAndCanBeCancelled() throws IOException {
+    void scheduled_operations_are_shown_and_can_be_cancelled() throws IOException {
         page.press("Restart " + host.name());
         page.schedule("2099-01-01T12:00");
         page.confirm("Restart");
@@ -546,7 +546,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void membersAndConfigurationAreCommandedFromHere() throws IOException {
+    void members_and_the_configuration_are_managed_in_the_console() throws IOException {
         Member leader = cluster.awaitPrimary();
         page.press("Pause…");
         page.confirm("Pause");
@@ -593,7 +593,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aMissingMemberCanBeRemovedAndReturn() throws IOException {
+    void a_missing_member_can_be_removed_and_return() throws IOException {
         Member leader = cluster.awaitPrimary();
         page.awaitSummary("good", "3 of 3 members healthy");
         ProcessHandle agent = leader.agent().orElseThrow();
@@ -619,7 +619,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aSwitchoverStaysOneWithoutTheFormerLeadersJournal() throws IOException {
+    void a_switchover_is_recognized_without_the_former_leaders_journal() throws IOException {
         Member former = cluster.awaitPrimary();
         cluster.switchOver(former, host);
         cluster.awaitHealthy();
@@ -638,7 +638,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aShutdownIsNoFailoverWithOrWithoutTheFormerLeadersJournal() throws IOException {
+    void a_shutdown_is_no_failover_with_or_without_the_former_leaders_journal() throws IOException {
         Member former = cluster.awaitPrimary();
         former.stop();
         try {
@@ -653,7 +653,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aLeaderThatIsStoppedAndLeadsAgainHasNotFailedOver() throws IOException {
+    void a_leader_that_is_stopped_and_leads_again_has_not_failed_over() throws IOException {
         Cluster single = CLUSTERS.in(folder.resolve("single")).members(1).start();
         Member member = single.awaitPrimary();
         stopAsIfAtOnce(member, "bootstrap_lead");
@@ -663,7 +663,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void aShortTermIsNotExplainedByAnEarlierOne() throws IOException {
+    void a_short_term_is_not_explained_by_an_earlier_one() throws IOException {
         Member former = cluster.awaitPrimary();
         cluster.switchOver(former, host);
         cluster.awaitHealthy();
@@ -709,7 +709,7 @@ class ConsoleTest {
     /// Neither the survivors' pages nor the lost host's own page stay green.
     @Test
     @Tag("full")
-    void aHostThatStopsRespondingIsShownEverywhere() throws IOException {
+    void a_host_that_stops_responding_is_shown_everywhere() throws IOException {
         Member leader = cluster.awaitPrimary();
         page.awaitSummary("good", "3 of 3 members healthy");
         assertThat(page.text("#failover")).startsWith("A failover would promote ");
@@ -745,7 +745,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void itCanBeReadByEverybody() throws IOException {
+    void the_console_is_accessible_in_every_theme_and_screen_width() throws IOException {
         assertThat(page.focusOrder(18))
                 .startsWith("Skip to the members", "Switchover…", "Pause…", "Edit configuration…")
                 .contains("Restart " + host.name(), "Reinitialize " + host.name())
@@ -768,7 +768,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void theManualsScreenshotShowsAHealthyCluster() throws Exception {
+    void the_manuals_screenshot_shows_a_healthy_cluster() throws Exception {
         try (Cluster sample =
                 SampleCluster.start(CLUSTERS.in(folder.resolve("sample")).names("node"), false)) {
             browser.open(sample.standbys().getFirst().rest().uri("/console/"));
@@ -801,7 +801,7 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
-    void itNeedsNothingFromElsewhere() throws IOException {
+    void the_console_loads_nothing_from_other_origins() throws IOException {
         String origin = host.rest().uri("/").toString();
         Eventually.await(
                 "the page goes on asking",

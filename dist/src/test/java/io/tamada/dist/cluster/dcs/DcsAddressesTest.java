@@ -42,7 +42,7 @@ class DcsAddressesTest {
 
     @ParameterizedTest
     @CsvSource({"etcd3, host", "etcd, host", "consul, host", "zookeeper, hosts"})
-    void aMemberKeepsItsDcsThroughChangesOfNamesAndAddresses(String section, String key)
+    void a_member_keeps_its_dcs_through_changes_of_names_and_addresses(String section, String key)
             throws Exception {
         ServerProcess server = server(section, "own");
         String yaml =
@@ -73,7 +73,7 @@ class DcsAddressesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"etcd3", "etcd"})
-    void aCertificateNeedsOnlyTheName(String section) throws Exception {
+    void a_certificate_needs_only_the_name(String section) throws Exception {
         Certificates authority = Certificates.authority(folder.resolve("authority"));
         Certificates.Signed shown = authority.sign("server", NAME);
         EtcdServer server =
@@ -96,7 +96,7 @@ class DcsAddressesTest {
 
     /// The JVM is set to keep an address for ever, so no wait can make up for the agent's setting.
     @Test
-    void aPrimaryKeepsRunningWhenEtcdRestartsAtAnotherAddress() throws Exception {
+    void a_primary_keeps_running_when_etcd_restarts_at_another_address() throws Exception {
         int port = FreePorts.next();
         ServerProcess before = etcdAt("127.0.0.2", port);
         Path security =

@@ -53,7 +53,7 @@ class EarlyLeaseEndTest {
     }
 
     @Test
-    void aConsulSessionIsDestroyed() throws Exception {
+    void a_destroyed_consul_session_causes_no_split_brain() throws Exception {
         int port =
                 clusters.closing(ConsulServer.single(folder.resolve("dcs"), "", false))
                         .start()
@@ -75,7 +75,7 @@ class EarlyLeaseEndTest {
 
     @Test
     @Tag("full")
-    void anEtcdLeaseIsRevoked() throws Exception {
+    void a_revoked_etcd_lease_causes_no_split_brain() throws Exception {
         int port = clusters.etcd(folder).port();
         play(
                 "etcd3: {host: '127.0.0.1:%d', use_proxies: true}",
@@ -92,7 +92,7 @@ class EarlyLeaseEndTest {
 
     @Test
     @Tag("full")
-    void anEtcdKeyIsDeleted() throws Exception {
+    void a_deleted_etcd_key_causes_no_split_brain() throws Exception {
         int port = clusters.etcd(folder).port();
         play(
                 "etcd3: {host: '127.0.0.1:%d', use_proxies: true}",
@@ -102,7 +102,7 @@ class EarlyLeaseEndTest {
     /// The end of a session deletes both of its ephemeral nodes in one transaction.
     @Test
     @Tag("full")
-    void theNodesOfAZooKeeperSessionAreRemoved() throws Exception {
+    void removed_zookeeper_nodes_cause_no_split_brain() throws Exception {
         int port =
                 clusters.closing(ZooKeeperServer.single(folder.resolve("dcs")))
                         .start()

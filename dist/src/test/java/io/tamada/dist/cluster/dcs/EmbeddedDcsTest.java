@@ -35,7 +35,7 @@ class EmbeddedDcsTest {
     }
 
     @Test
-    void anUnsafePasswordAWrongOneAndALostMajorityAreNamed() throws Exception {
+    void an_unsafe_password_a_wrong_one_and_a_lost_majority_are_named() throws Exception {
         Cluster cluster =
                 clusters.in(folder).members(3).settings("raft: {password: change-me}").start();
         Member survivor = cluster.members().getFirst();

@@ -27,7 +27,7 @@ class ExhibitorClusterTest {
     @TempDir private Path folder;
 
     @Test
-    void itFailsOver() throws Exception {
+    void a_cluster_on_exhibitor_fails_over() throws Exception {
         String output =
                 new Shell(Path.of("").toAbsolutePath(), Map.of())
                         .run(

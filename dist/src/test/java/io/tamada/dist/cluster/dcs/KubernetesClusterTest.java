@@ -82,7 +82,7 @@ class KubernetesClusterTest {
     }
 
     @Test
-    void nothingIsLostWhateverHappensToKubernetes() throws Exception {
+    void nothing_is_lost_whatever_happens_to_kubernetes() throws Exception {
         awaitRouted();
         AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
         try (writes) {
@@ -97,7 +97,7 @@ class KubernetesClusterTest {
     }
 
     @Test
-    void anIdleClusterStaysResumed() throws Exception {
+    void an_idle_cluster_stays_resumed() throws Exception {
         cluster.ctl("pause", "--wait");
         cluster.ctl("resume", "--wait");
 

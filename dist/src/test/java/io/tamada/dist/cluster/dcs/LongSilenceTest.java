@@ -105,7 +105,7 @@ class LongSilenceTest {
 
     @Test
     @Timeout(value = 6, unit = TimeUnit.MINUTES)
-    void aMinuteOfSilenceCostsTheLeaseAndNothingElse() throws Exception {
+    void a_dcs_outage_of_one_minute_loses_only_the_lease() throws Exception {
         ServerProcess etcd = closing(EtcdServer.single(folder));
         ServerProcess consul = closing(ConsulServer.single(folder.resolve("consul")));
         ServerProcess zooKeeper = closing(ZooKeeperServer.single(folder.resolve("zookeeper")));

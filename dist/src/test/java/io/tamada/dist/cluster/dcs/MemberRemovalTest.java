@@ -29,7 +29,7 @@ class MemberRemovalTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void aStoppedAndALostSynchronousStandbyAreRemovedWithTheirVoters() throws Exception {
+    void a_stopped_and_a_lost_synchronous_standby_are_removed_with_their_voters() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .dynamic("{synchronous_mode: true, failsafe_mode: true}")

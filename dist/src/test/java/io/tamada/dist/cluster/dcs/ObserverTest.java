@@ -36,7 +36,7 @@ class ObserverTest {
     }
 
     @Test
-    void anObserverLeadsWithoutAVoteAndIsReplacedWhenItsHostIsLost() throws Exception {
+    void an_observer_leads_without_a_vote_and_is_replaced_when_its_host_is_lost() throws Exception {
         assertThat(folder.resolve("pg4/store")).doesNotExist();
         Member first = cluster.awaitPrimary();
         first.query("CREATE TABLE kept (n int)");

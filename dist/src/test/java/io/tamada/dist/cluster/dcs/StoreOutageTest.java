@@ -41,7 +41,7 @@ class StoreOutageTest {
     @ParameterizedTest
     @CsvSource({"on, 2", "quorum, 1"})
     @Timeout(600)
-    void aPrimaryGoesOnWithTheOthersConsent(String mode, int enough) throws Exception {
+    void a_primary_keeps_running_while_enough_members_confirm_it(String mode, int enough) throws Exception {
         EtcdServer store = clusters.etcd(folder);
         Cluster cluster = cluster(store, mode);
         Member primary = cluster.awaitPrimary();
@@ -81,7 +81,7 @@ class StoreOutageTest {
     /// The one that is left can't know whether the others go on without the store. Who reads the
     /// page about it tells it.
     @Test
-    void aMajorityIsLostForGood() throws Exception {
+    void an_operator_promotes_the_last_member_after_the_majority_is_lost() throws Exception {
         EtcdServer store = clusters.etcd(folder);
         Cluster cluster = cluster(store, "quorum");
         Member left = cluster.standbys().getFirst();

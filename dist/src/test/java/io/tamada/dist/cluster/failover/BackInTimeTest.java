@@ -77,7 +77,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void aFormerSynchronousStandbyThatARestoredDcsNamesIsNotPromoted() throws Exception {
+    void a_former_synchronous_standby_that_a_restored_dcs_names_is_not_promoted() throws Exception {
         EtcdServer etcd = clusters.etcd(folder);
         Cluster cluster = on(List.of(etcd)).members(3).dynamic(STRICT).start();
         cluster.awaitSynchronousStandby();
@@ -104,7 +104,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void aPrimaryWhoseDiskWasRolledBackLosesTheElection() throws Exception {
+    void a_primary_whose_disk_was_rolled_back_loses_the_election() throws Exception {
         Cluster cluster =
                 on(List.of(clusters.etcd(folder)))
                         .members(3)
@@ -146,7 +146,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void aFormerPrimaryThatReturnsWithALoneEtcdDoesNotLeadAgain() throws Exception {
+    void a_former_primary_that_returns_with_a_lone_etcd_does_not_lead_again() throws Exception {
         List<EtcdServer> servers = threeServers();
         Cluster cluster = on(servers).members(2).dynamic("synchronous_mode: true").start();
         cluster.awaitSynchronousStandby();
@@ -168,7 +168,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void aRestoredDcsDoesNotBringBackAnEarlierConfiguration() throws Exception {
+    void a_restored_dcs_does_not_bring_back_an_earlier_configuration() throws Exception {
         EtcdServer etcd = clusters.etcd(folder);
         Cluster cluster = on(List.of(etcd)).members(1).start();
         Member member = cluster.awaitPrimary();
@@ -187,7 +187,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void twoStandbysElectALeaderInAnEmptyDcs() throws Exception {
+    void two_standbys_elect_a_leader_in_an_empty_dcs() throws Exception {
         EtcdServer etcd = clusters.etcd(folder);
         Cluster cluster = on(List.of(etcd)).members(2).start();
         Member first = cluster.awaitPrimary();
@@ -216,7 +216,7 @@ class BackInTimeTest {
     }
 
     @Test
-    void etcdIsRestoredOnTheOnlySurvivingServer() throws Exception {
+    void the_cluster_recovers_after_etcd_is_restored_on_the_only_surviving_server() throws Exception {
         List<EtcdServer> servers = threeServers();
         Cluster cluster = on(servers).members(2).start();
         Member primary = cluster.awaitPrimary();

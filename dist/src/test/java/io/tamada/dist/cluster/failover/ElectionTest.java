@@ -62,7 +62,7 @@ class ElectionTest {
     }
 
     @Test
-    void aStandbyThatIsMovedToAnotherDcsFirstStreamsUntilThePrimaryFollows() throws Exception {
+    void a_standby_that_is_moved_to_another_dcs_first_streams_until_the_primary_follows() throws Exception {
         Cluster cluster = twoMembers("synchronous_mode: true");
         Member primary = cluster.awaitPrimary();
         Member standby = movedStandby(cluster);
@@ -78,7 +78,7 @@ class ElectionTest {
 
     /// As at its first start after Patroni.
     @Test
-    void aStandbyWithoutARecordIsHeldBackByItsUpstream() throws Exception {
+    void a_moved_standby_without_a_cluster_file_is_not_promoted_while_its_primary_runs() throws Exception {
         Cluster cluster = twoMembers("synchronous_mode: true");
         Member primary = cluster.awaitPrimary();
         Member standby = cluster.standbys().getFirst();
@@ -94,7 +94,7 @@ class ElectionTest {
     }
 
     @Test
-    void itTakesOverWhenThePrimaryIsLostToo() throws Exception {
+    void a_moved_standby_takes_over_when_the_primary_is_lost() throws Exception {
         Cluster cluster = twoMembers("{synchronous_mode: true, synchronous_mode_strict: true}");
         Member primary = cluster.awaitPrimary();
         Member standby = movedStandby(cluster);
@@ -105,7 +105,7 @@ class ElectionTest {
     }
 
     @Test
-    void theAlarmsCommandMakesItAClusterOfItsOwn() throws Exception {
+    void a_manual_failover_promotes_a_moved_standby() throws Exception {
         Cluster cluster = twoMembers("synchronous_mode: true");
         Member standby = movedStandby(cluster);
 
@@ -123,7 +123,7 @@ class ElectionTest {
     }
 
     @Test
-    void aStandbyWhoseDiskWasSetBackIsNotPromoted() throws Exception {
+    void a_standby_whose_disk_was_rolled_back_is_not_promoted() throws Exception {
         Cluster cluster = twoMembers("{synchronous_mode: quorum, synchronous_mode_strict: true}");
         Member primary = cluster.awaitPrimary();
         Member standby = cluster.standbys().getFirst();

@@ -36,24 +36,24 @@ class FailoversTest {
 
     @Test
     @Tag("smoke")
-    void acknowledgedRowsSurviveOneFailover() throws Exception {
+    void acknowledged_rows_survive_one_failover() throws Exception {
         assertThat(rowsLostInFailovers("on", 1)).isEmpty();
     }
 
     @Test
-    void acknowledgedRowsSurvive() throws Exception {
+    void acknowledged_rows_survive() throws Exception {
         assertThat(rowsLostInFailovers("on", FAILOVERS)).isEmpty();
     }
 
     @Test
     @Tag("full")
-    void acknowledgedRowsSurviveWithQuorumCommit() throws Exception {
+    void acknowledged_rows_survive_with_quorum_commit() throws Exception {
         assertThat(rowsLostInFailovers("quorum", FAILOVERS)).isEmpty();
     }
 
     @Test
     @Tag("full")
-    void asynchronousReplicationLosesTheRowsThatWereNotSent() throws Exception {
+    void asynchronous_replication_loses_the_rows_that_were_not_sent() throws Exception {
         assertThat(rowsLostInFailovers("off", 1)).isNotEmpty();
     }
 

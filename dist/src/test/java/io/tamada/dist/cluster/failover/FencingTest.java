@@ -27,7 +27,7 @@ class FencingTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void theLeaseGuardStopsTheServerBeforeAnotherMemberLeads() throws Exception {
+    void the_lease_guard_stops_the_server_before_another_member_leads() throws Exception {
         Cluster cluster = cluster("required");
         Member old = cluster.awaitPrimary();
         AcknowledgedWrites writes = new AcknowledgedWrites(List.of(old));
@@ -47,7 +47,7 @@ class FencingTest {
     /// Shows that the test above can fail.
     @Test
     @Tag("full")
-    void withoutTheLeaseGuardThereIsSplitBrain() throws Exception {
+    void without_the_lease_guard_there_is_split_brain() throws Exception {
         Cluster cluster = cluster("off");
         Member old = cluster.awaitPrimary();
         try (AcknowledgedWrites writes = new AcknowledgedWrites(List.of(old))) {

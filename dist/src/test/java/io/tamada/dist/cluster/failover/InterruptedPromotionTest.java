@@ -114,7 +114,7 @@ class InterruptedPromotionTest {
     }
 
     @Test
-    void aMemberThatWasCutOffAsItPromotedDoesNotWinWithMoreWal() throws Exception {
+    void a_member_that_was_cut_off_as_it_promoted_does_not_win_with_more_wal() throws Exception {
         Cluster cluster = cluster();
         Member first = cluster.standbys().getFirst();
         promoteWith(
@@ -173,7 +173,7 @@ class InterruptedPromotionTest {
 
     @Test
     @Tag("full")
-    void theVotersReplaceALeaderThatNeverPublishedItsHistory() throws Exception {
+    void the_voters_replace_a_leader_that_never_published_its_history() throws Exception {
         Cluster cluster = cluster();
         // Standbys that have compared timelines once follow the next leader before its promotion.
         cluster.switchOver(cluster.awaitPrimary(), cluster.standbys().getFirst());
@@ -193,7 +193,7 @@ class InterruptedPromotionTest {
 
     @Test
     @Tag("full")
-    void aHistoryFileFromATrialRestoreIsNotFollowed() throws Exception {
+    void a_history_file_from_a_trial_restore_is_not_followed() throws Exception {
         Path archive = Files.createDirectory(folder.resolve("archive"));
         Cluster cluster =
                 clusters.in(folder)

@@ -32,7 +32,7 @@ class LostCommitsTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void aDivergedMemberServesNoReadsAndItsCommitsOutlastAClone(@TempDir Path folder)
+    void a_diverged_member_serves_no_reads_and_its_commits_outlast_a_clone(@TempDir Path folder)
             throws Exception {
         Cluster cluster =
                 start(folder, "{synchronous_mode: false, postgresql: {use_pg_rewind: false}}");
@@ -60,7 +60,7 @@ class LostCommitsTest {
     }
 
     @Test
-    void aCommitThatWaitedForItsStandbyRaisesNoAlarm(@TempDir Path folder) throws Exception {
+    void a_commit_that_waited_for_its_standby_raises_no_alarm(@TempDir Path folder) throws Exception {
         Cluster cluster = start(folder, "{synchronous_mode: true, synchronous_mode_strict: true}");
         cluster.awaitSynchronousStandby();
         Member former = cluster.awaitPrimary();
@@ -89,7 +89,7 @@ class LostCommitsTest {
     }
 
     @Test
-    void aFormerPrimaryWhoseWalTheSuccessorHasIsNotRewound(@TempDir Path folder) throws Exception {
+    void a_former_primary_whose_wal_the_successor_has_is_not_rewound(@TempDir Path folder) throws Exception {
         Cluster cluster = start(folder, "{synchronous_mode: true, synchronous_mode_strict: true}");
         cluster.awaitSynchronousStandby();
         Member former = cluster.awaitPrimary();

@@ -98,7 +98,7 @@ class OutagesTest {
     }
 
     @Test
-    void aChangedPasswordStopsNothingAndAReloadRepairsIt() throws Exception {
+    void a_changed_password_stops_nothing_and_a_reload_repairs_it() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(2)
@@ -127,7 +127,7 @@ class OutagesTest {
     }
 
     @Test
-    void aFullPrimaryReleasesALostSynchronousStandby() throws Exception {
+    void a_full_primary_releases_a_lost_synchronous_standby() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(2)
@@ -168,7 +168,7 @@ class OutagesTest {
     }
 
     @Test
-    void aHungPostmasterIsReplaced() throws Exception {
+    void a_hung_postmaster_is_replaced() throws Exception {
         Cluster cluster =
                 clusters.in(folder).members(2).dynamic("{primary_start_timeout: 30}").start();
         Member primary = cluster.awaitPrimary();
@@ -181,7 +181,7 @@ class OutagesTest {
     }
 
     @Test
-    void aPrimaryThatPgbenchSaturatesStays() throws Exception {
+    void a_primary_that_pgbench_saturates_stays_the_leader() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(2)
@@ -227,7 +227,7 @@ class OutagesTest {
     }
 
     @Test
-    void aSmartShutdownIsCompletedAndThePrimaryRestarted() throws Exception {
+    void a_smart_shutdown_is_completed_and_the_primary_restarted() throws Exception {
         Cluster cluster = clusters.in(folder).members(1).start();
         Member primary = cluster.awaitPrimary();
         String started = primary.startTime();
@@ -240,7 +240,7 @@ class OutagesTest {
     }
 
     @Test
-    void aLogicalConsumerThatConfirmsNothingDoesNotBlockTheSwitchover() throws Exception {
+    void a_logical_consumer_that_confirms_nothing_does_not_block_the_switchover() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(2)
@@ -293,7 +293,7 @@ class OutagesTest {
     }
 
     @Test
-    void aStalledCheckpointAfterThePromotionIsReportedAndRunsOnce() throws Exception {
+    void a_stalled_checkpoint_after_the_promotion_is_reported_and_runs_once() throws Exception {
         Cluster cluster = clusters.in(folder).members(2).start();
         Member primary = cluster.awaitPrimary();
         Member next = cluster.membersExcept(primary).getFirst();
@@ -310,7 +310,7 @@ class OutagesTest {
     }
 
     @Test
-    void aStalledPromotionGivesWayInSynchronousMode() throws Exception {
+    void a_stalled_promotion_gives_way_in_synchronous_mode() throws Exception {
         Cluster cluster =
                 clusters.in(folder).members(2).dynamic("{synchronous_mode: true}").start();
         cluster.awaitSynchronousStandby();
@@ -338,7 +338,7 @@ class OutagesTest {
     }
 
     @Test
-    void standbysFollowANewLeaderWithoutARewindRoleOrARemoteSuperuser() throws Exception {
+    void standbys_follow_a_new_leader_without_a_rewind_role_or_a_remote_superuser() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .settings(
@@ -352,7 +352,7 @@ class OutagesTest {
     }
 
     @Test
-    void aStandbyThatCanNotLogInToReplicateSaysSo() throws Exception {
+    void a_standby_that_can_not_log_in_to_replicate_says_so() throws Exception {
         Cluster cluster = clusters.in(folder).members(2).start();
         Member primary = cluster.awaitPrimary();
         Member standby = cluster.standbys().getFirst();
@@ -375,7 +375,7 @@ class OutagesTest {
     }
 
     @Test
-    void aStandbyLeaderIsRewoundWhenItsSourceFailsOverBehindOneAddress() throws Exception {
+    void a_standby_leader_is_rewound_when_its_source_fails_over_behind_one_address() throws Exception {
         Cluster main =
                 clusters.in(folder.resolve("main"))
                         .members(2)
@@ -425,7 +425,7 @@ class OutagesTest {
     }
 
     @Test
-    void withoutTheDcsSlotsAdvanceAndAReloadIsApplied() throws Exception {
+    void without_the_dcs_slots_advance_and_a_reload_is_applied() throws Exception {
         EtcdServer etcd = clusters.etcd(folder);
         Cluster cluster =
                 clusters.in(folder)

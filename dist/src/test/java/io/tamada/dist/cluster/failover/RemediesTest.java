@@ -41,7 +41,7 @@ class RemediesTest {
     }
 
     @Test
-    void aStandbyThatWasPromotedByHandLeadsOnlyIfAnOperatorChoosesIt() throws Exception {
+    void a_standby_that_was_promoted_by_hand_leads_only_if_an_operator_chooses_it() throws Exception {
         Cluster cluster = pair().dynamic("synchronous_mode: true").start();
         cluster.awaitSynchronousStandby();
         Member leader = cluster.awaitPrimary();
@@ -91,7 +91,7 @@ class RemediesTest {
     /// namespace.
     @Test
     @Tag("full")
-    void aStrangerAtTheLeadersAddressAndSerializableSessionsDoNotBlockAFailover() throws Exception {
+    void a_stranger_at_the_leaders_address_and_serializable_sessions_do_not_block_a_failover() throws Exception {
         Cluster cluster = pair().parameters("default_transaction_isolation: serializable").build();
         Member lost = cluster.members().getFirst();
         lost.start();
@@ -127,7 +127,7 @@ class RemediesTest {
 
     @Test
     @Tag("full")
-    void aRestoreDoesNotOutliveItsAgent() throws Exception {
+    void a_restore_does_not_outlive_its_agent() throws Exception {
         Path pid = folder.resolve("restore.pid");
         Path script =
                 Files.writeString(
@@ -158,7 +158,7 @@ class RemediesTest {
     }
 
     @Test
-    void aRemovedSecretIsShownOnlyAfterALogin() throws Exception {
+    void a_removed_secret_is_shown_only_after_a_login() throws Exception {
         Cluster cluster = pair().members(1).settings("journal: {observations: true}").start();
         Member member = cluster.awaitPrimary();
         for (String command : List.of("sshpass -p hidden scp %p backup:", "true")) {

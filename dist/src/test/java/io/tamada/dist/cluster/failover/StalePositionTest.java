@@ -28,7 +28,7 @@ class StalePositionTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void aVoterThatWaitsForTheDcsKeepsAStandbyWithoutTheCommitFromWinning() throws Exception {
+    void a_voter_that_waits_for_the_dcs_keeps_a_standby_without_the_commit_from_winning() throws Exception {
         int etcd = clusters.etcd(folder).port();
         Cluster cluster =
                 clusters.in(folder)
@@ -78,7 +78,7 @@ class StalePositionTest {
     }
 
     @Test
-    void aPrimaryThatWaitsForTheDcsReportsItsCurrentPosition() throws Exception {
+    void a_primary_that_waits_for_the_dcs_reports_its_current_position() throws Exception {
         TcpProxy toDcs = clusters.closing(new TcpProxy(clusters.etcd(folder).port()));
         Member primary =
                 clusters.in(folder)

@@ -27,7 +27,7 @@ class StandbyChoiceTest {
 
     /// Neither its connection nor its member key ends.
     @Test
-    void aStandbyThatAcknowledgesNothingIsReplaced() throws Exception {
+    void a_standby_that_acknowledges_nothing_is_replaced() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(3)
@@ -60,7 +60,7 @@ class StandbyChoiceTest {
     /// Until the old standby's WAL sender has read the new names, PostgreSQL ignores the reports of
     /// the new standby. Nothing but the agent causes another report here.
     @Test
-    void commitsAreReleasedWhenAWalSenderReadsTheNamesLate() throws Exception {
+    void commits_are_released_when_a_wal_sender_reads_the_names_late() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .dcs(Dcs.etcd(clusters.etcd(folder).port()))
@@ -111,7 +111,7 @@ class StandbyChoiceTest {
     }
 
     @Test
-    void theOtherSiteTakesOverWithEveryCommit() throws Exception {
+    void the_other_site_takes_over_with_every_commit() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(3)

@@ -69,7 +69,7 @@ class StrictFailoverTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{use_pg_rewind: false}", "{bin_name: {pg_rewind: /bin/false}}"})
-    void aFormerPrimaryThatIsNotRewoundConfirmsNothing(String rewind) throws Exception {
+    void a_former_primary_that_is_not_rewound_confirms_nothing(String rewind) throws Exception {
         Cluster cluster = strict().members(2).settings("postgresql: " + rewind).start();
         cluster.awaitSynchronousStandby();
         Member former = cluster.awaitPrimary();
@@ -98,7 +98,7 @@ class StrictFailoverTest {
     }
 
     @Test
-    void reportsOnTheStandbysDoNotBlockCommits() throws Exception {
+    void reports_on_the_standbys_do_not_block_commits() throws Exception {
         Cluster cluster = strict().parameters("max_standby_streaming_delay: -1").start();
         Eventually.await("two voters", () -> cluster.synchronousStandbys().size() == 2);
         Member primary = cluster.awaitPrimary();
@@ -120,7 +120,7 @@ class StrictFailoverTest {
     }
 
     @Test
-    void aDelayedStandbyWithoutItsWatchdogIsNotReliedOn() throws Exception {
+    void a_delayed_standby_without_its_watchdog_is_not_relied_on() throws Exception {
         Cluster cluster = strict().start();
         Member primary = cluster.awaitPrimary();
         List<Member> standbys = cluster.standbys();
@@ -148,7 +148,7 @@ class StrictFailoverTest {
     /// Recovery looks for a newer timeline when it is promoted, and fails if `restore_command`
     /// exits with more than 125.
     @Test
-    void aWinnerThatCrashesInItsPromotionGivesWay() throws Exception {
+    void a_winner_that_crashes_in_its_promotion_gives_way() throws Exception {
         Cluster cluster = strict().start();
         Eventually.await("two voters", () -> cluster.synchronousStandbys().size() == 2);
         Member primary = cluster.awaitPrimary();

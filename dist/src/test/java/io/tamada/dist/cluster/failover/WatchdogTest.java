@@ -42,7 +42,7 @@ class WatchdogTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void itIsArmedForALeaderStoppedForAStandbyAndResetsAMachineWhoseAgentIsFrozen()
+    void the_watchdog_is_armed_only_on_the_leader_and_resets_a_host_whose_agent_is_frozen()
             throws Exception {
         Path machine = compiledMachine();
         Cluster cluster = clusters.in(folder).timings(TIMINGS).start();
@@ -68,7 +68,7 @@ class WatchdogTest {
     /// gone.
     @Test
     @Tag("full")
-    void aPrimaryThatStopsForWantOfTheStoreIsNotReset() throws Exception {
+    void a_primary_that_stops_in_a_dcs_outage_is_not_reset() throws Exception {
         Path machine = compiledMachine();
         Cluster cluster = clusters.in(folder).timings(TIMINGS).start();
         Member first = cluster.awaitPrimary();
@@ -87,7 +87,7 @@ class WatchdogTest {
     /// The driver refuses the last timeouts of the lease, as `iTCO_wdt` does.
     @Test
     @Tag("full")
-    void aMarginThatIsSetIsKeptWhenTheDcsIsLost() throws Exception {
+    void a_configured_safety_margin_is_kept_when_the_dcs_is_lost() throws Exception {
         EtcdServer etcd = clusters.etcd(folder);
         Member member = lonePrimary(etcd, "WATCHDOG_SHORTEST=4");
         Eventually.await("a renewal", PATIENCE, () -> told(member).size() > 12);
@@ -107,7 +107,7 @@ class WatchdogTest {
 
     @Test
     @Tag("full")
-    void aDeviceThatStopsWithTheAgentDoesNotCountAsFencing() throws Exception {
+    void a_device_that_stops_with_the_agent_does_not_count_as_fencing() throws Exception {
         Member member = lonePrimary(clusters.etcd(folder), "WATCHDOG_ANY_CLOSE=1");
         assertThat(member.log()).contains("stops when the agent dies");
         Eventually.await(
@@ -139,7 +139,7 @@ class WatchdogTest {
     @Tag("full")
     @ParameterizedTest
     @EnumSource(Fault.class)
-    void withTheSampleAndTheManualAHostIsResetOnlyIfNobodyStopsItsServer(Fault fault)
+    void with_the_sample_and_the_manual_a_host_is_reset_only_if_nobody_stops_its_server(Fault fault)
             throws Exception {
         Cluster cluster = SampleCluster.start(clusters.in(folder), false);
         Member first = cluster.awaitPrimary();

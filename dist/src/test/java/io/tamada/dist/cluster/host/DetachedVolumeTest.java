@@ -76,8 +76,8 @@ class DetachedVolumeTest {
     }
 
     @Test
-    void thePrimaryHandsOverAndRejoinsWhenItsVolumeIsBack() throws Exception {
-        thePrimaryIsStoppedBeforeAnotherMemberLeads(Loss.UNMOUNTED, Agent.RUNS);
+    void the_primary_hands_over_and_rejoins_when_its_volume_is_back() throws Exception {
+        the_primary_is_stopped_before_another_member_leads(Loss.UNMOUNTED, Agent.RUNS);
     }
 
     @Tag("full")
@@ -91,7 +91,7 @@ class DetachedVolumeTest {
         "COVERED, IS_KILLED",
         "COVERED, RESTARTS"
     })
-    void thePrimaryIsStoppedBeforeAnotherMemberLeads(Loss loss, Agent fate) throws Exception {
+    void the_primary_is_stopped_before_another_member_leads(Loss loss, Agent fate) throws Exception {
         Member old = cluster.awaitPrimary();
         Member successor = cluster.membersExcept(old).getFirst();
         ProcessHandle agent = old.agent().orElseThrow();
@@ -126,7 +126,7 @@ class DetachedVolumeTest {
 
     @Tag("full")
     @Test
-    void aStandbyStopsUntilItsVolumeIsBack() throws Exception {
+    void a_standby_stops_until_its_volume_is_back() throws Exception {
         Member standby = cluster.standbys().getFirst();
         in(standby, Loss.UNMOUNTED.command);
         assertWaitsForItsVolume(standby, Loss.UNMOUNTED);
@@ -134,7 +134,7 @@ class DetachedVolumeTest {
 
     @Tag("full")
     @Test
-    void aPrimaryWithoutASuccessorServesUntilItsAgentIsStopped() throws Exception {
+    void a_primary_without_a_successor_serves_until_its_agent_is_stopped() throws Exception {
         Member primary = cluster.awaitPrimary();
         cluster.standbys().getFirst().stop();
         in(primary, Loss.UNMOUNTED.command);

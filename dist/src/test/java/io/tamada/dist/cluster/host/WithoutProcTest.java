@@ -64,7 +64,7 @@ class WithoutProcTest {
     }
 
     @Test
-    void theAgentAndTamadactlWorkAndSayThatNothingFences() throws Exception {
+    void the_agent_and_tamadactl_work_and_report_that_there_is_no_fencing() throws Exception {
         Host host = host();
         Cluster cluster = clusters.in(folder).hosts(List.of(host, host, host)).start();
         Member first = cluster.awaitPrimary();
@@ -98,7 +98,7 @@ class WithoutProcTest {
     }
 
     @Test
-    void theTestKitFailsOver() throws Exception {
+    void the_test_kit_fails_over() throws Exception {
         assertThat(run(host(), Programs.java(WithoutProcTest.class).toArray()))
                 .contains("stopped: true", "replaced: true");
     }

@@ -71,7 +71,7 @@ class HostFaultSweepTest {
     }
 
     @Test
-    void aStartAfterACrash() throws Exception {
+    void a_start_after_a_crash_survives_each_host_fault() throws Exception {
         // The agent's restarts below must fit into the lease, also on a busy host.
         cluster.configure(Map.of("ttl", 90));
         sweep(
@@ -101,14 +101,14 @@ class HostFaultSweepTest {
     }
 
     @Test
-    void aStopAndAStartAsAStandby() throws Exception {
+    void a_restart_as_a_standby_survives_each_host_fault() throws Exception {
         sweep(
                 cluster::awaitPrimary,
                 primary -> switchOverTo(cluster.membersExcept(primary).getFirst()));
     }
 
     @Test
-    void aPromotion() throws Exception {
+    void a_promotion_survives_each_host_fault() throws Exception {
         sweep(
                 () -> {
                     // After a failed promotion, every switchover to it is refused for one ttl.
@@ -146,7 +146,7 @@ class HostFaultSweepTest {
     /// Every round begins with a copy of the same crashed primary, which has a commit that its
     /// successor lacks. It starts an agent, so only the tier `full` takes every fault.
     @Test
-    void aCrashRecoveryAndARewind() throws Exception {
+    void a_crash_recovery_and_a_rewind_survive_each_host_fault() throws Exception {
         Member former = cluster.awaitPrimary();
         Member successor = cluster.standbys().getFirst();
         successor.stop();

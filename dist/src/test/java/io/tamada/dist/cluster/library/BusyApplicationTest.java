@@ -47,7 +47,7 @@ class BusyApplicationTest {
     }
 
     @Test
-    void aClusterStartsRenewsAndHandsOver() throws Exception {
+    void a_cluster_starts_renews_and_hands_over() throws Exception {
         Cluster cluster =
                 clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).build();
         Member one = cluster.members().getFirst();
@@ -96,7 +96,7 @@ class BusyApplicationTest {
     }
 
     private static long expiry(TamadaNode node) {
-        return Objects.requireNonNull(node.status().details().leaseEdgeNanos());
+        return Objects.requireNonNull(node.status().details().leaseExpiryNanos());
     }
 
     /// The JDBC driver's threads belong to the tests that use it.

@@ -163,7 +163,7 @@ class ClusterClientTest {
     }
 
     @Test
-    void operatorActionsAndAPoolThatFollowsAFailover() throws Exception {
+    void operator_actions_work_and_a_pool_follows_a_failover() throws Exception {
         Cluster cluster = start();
         ClusterClient client = client(cluster);
         String first = cluster.awaitPrimary().name();
@@ -263,7 +263,7 @@ class ClusterClientTest {
 
     @Test
     @Tag("full")
-    void aRollingRestartRaisesAndLowersAParameterAndContinuesAfterAFailure() throws Exception {
+    void a_rolling_restart_raises_and_lowers_a_parameter_and_continues_after_a_failure() throws Exception {
         Cluster cluster = start();
         ClusterClient client = client(cluster);
         AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
@@ -299,7 +299,7 @@ class ClusterClientTest {
     }
 
     @Test
-    void aRestartRightAfterAChangeAppliesIt() throws Exception {
+    void a_restart_right_after_a_change_applies_it() throws Exception {
         Cluster cluster =
                 clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
         ClusterClient client = client(cluster);

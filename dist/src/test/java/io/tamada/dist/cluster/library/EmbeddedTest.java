@@ -65,7 +65,7 @@ class EmbeddedTest {
     }
 
     @Test
-    void howeverTheLeadersJvmEndsTwoServersNeverAcceptWritesAtOnce() throws Exception {
+    void however_the_leaders_jvm_ends_two_servers_never_accept_writes_at_once() throws Exception {
         Software application = application("etcd", EmbeddedMember.class.getName());
         Cluster cluster = on("etcd").members(2).timings(new Timings(15, 1, 7)).build();
         for (Member member : cluster.members()) {
@@ -114,8 +114,8 @@ class EmbeddedTest {
     }
 
     @Test
-    void oneBackendWorksAloneAndWithAllOthers() throws Exception {
-        eachBackendWorksAloneAndWithAllOthers("zookeeper");
+    void one_backend_works_alone_and_with_all_others() throws Exception {
+        each_backend_works_alone_and_with_all_others("zookeeper");
     }
 
     /// The projects with etcd alone and with Raft alone are run by the first test and by
@@ -123,7 +123,7 @@ class EmbeddedTest {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"consul", "kubernetes", "etcd", "raft"})
-    void eachBackendWorksAloneAndWithAllOthers(String backend) throws Exception {
+    void each_backend_works_alone_and_with_all_others(String backend) throws Exception {
         Cluster cluster = on(backend).members(1).build();
         for (String project :
                 Files.exists(PROJECTS.resolve(backend)) && !backend.equals("etcd")
@@ -138,7 +138,7 @@ class EmbeddedTest {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"consul", "zookeeper", "kubernetes", "etcd", "raft"})
-    void eachBackendWorksWithSpringBootsVersions(String backend) throws Exception {
+    void each_backend_works_with_spring_boots_versions(String backend) throws Exception {
         Member member =
                 leads(
                         on(backend).members(1).build(),
@@ -154,7 +154,7 @@ class EmbeddedTest {
 
     @Test
     @Tag("full")
-    void springBootExportsTheMetricsUnderTheirNamesAndLogsTheShutdown() throws Exception {
+    void spring_boot_exports_the_metrics_under_their_names_and_logs_the_shutdown() throws Exception {
         Path scrape = folder.resolve("scrape");
         Path main =
                 Files.writeString(

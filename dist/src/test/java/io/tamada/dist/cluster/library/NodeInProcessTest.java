@@ -35,7 +35,7 @@ class NodeInProcessTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void nodesDetachHandOverAndLeaveNothingBehind() throws Exception {
+    void nodes_detach_hand_over_and_leave_nothing_behind() throws Exception {
         Cluster cluster =
                 clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).build();
         Member one = cluster.members().getFirst();

@@ -34,7 +34,7 @@ class StandaloneJarsTest {
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"raft", "etcd", "consul", "zookeeper", "kubernetes"})
-    void aClusterFailsOver(String backend) throws Exception {
+    void a_cluster_fails_over(String backend) throws Exception {
         copy("agent-cli", "ctl-cli", "dcs-" + backend);
         Path ctl = command("ctl", "java -jar tamada-ctl-cli-*-standalone.jar");
         Software withJar = new Software(command("jar", fromReadme("java -X")), ctl);
@@ -69,7 +69,7 @@ class StandaloneJarsTest {
     }
 
     @Test
-    void aMissingBackendIsNamed() throws Exception {
+    void a_missing_backend_is_named() throws Exception {
         copy("agent-cli", "ctl-cli", "dcs-etcd");
         Member member = clusters.in(folder).members(1).build().members().getFirst();
         Software software =
@@ -86,7 +86,7 @@ class StandaloneJarsTest {
 
     @Test
     @Tag("full")
-    void theLibraryExampleOfTheReadmeRunsAMember() throws Exception {
+    void the_library_example_of_the_readme_runs_a_member() throws Exception {
         copy("agent-cli", "ctl-cli", "dcs-raft");
         String[] code =
                 Files.readString(Path.of("../README.md"))

@@ -76,7 +76,7 @@ class CertificatesTest {
     }
 
     @Test
-    void anotherAuthorityTakesOverAndNobodyNotices() throws Exception {
+    void the_certificate_authority_is_replaced_without_an_outage() throws Exception {
         Member[] all = cluster.members().toArray(Member[]::new);
         List<String> started = cluster.startTimes();
         Procedure renewal = new Procedure("security.md", "Renew certificates");
@@ -159,7 +159,7 @@ class CertificatesTest {
 
     /// Only PostgreSQL uses this key, so the agent itself accepts the reload.
     @Test
-    void aReloadFailsWhilePostgresCannotReadItsKey() throws Exception {
+    void a_reload_fails_while_postgres_cannot_read_its_key() throws Exception {
         Member member = cluster.standbys().getFirst();
         Path key =
                 Files.copy(member.folder().resolve("node.key"), member.folder().resolve("pg.key"));

@@ -31,7 +31,7 @@ class LoginChangeTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void aStandbyKeepsItsStreamUntilItsNewLoginWorks() throws Exception {
+    void a_standby_keeps_its_stream_until_its_new_login_works() throws Exception {
         Cluster cluster = SampleCluster.start(clusters.in(folder), false);
         Certificates authority = Certificates.authority(folder.resolve("authority"));
         Certificates.Signed own = authority.sign("node", "127.0.0.1");

@@ -119,7 +119,7 @@ class LoginsTest {
     }
 
     @Test
-    void whatWorksWithPsqlWorksForTheAgentOrTheDoctorSaysSo() throws Exception {
+    void what_works_with_psql_works_for_the_agent_or_the_doctor_says_so() throws Exception {
         ClusterBuilder builder =
                 members(1)
                         .settings(
@@ -213,7 +213,7 @@ class LoginsTest {
     }
 
     @Test
-    void passwordsInAPasswordFile() throws Exception {
+    void logins_work_with_a_password_file() throws Exception {
         Path file =
                 PrivateFiles.write(
                         folder.resolve("passwords"),
@@ -231,7 +231,7 @@ class LoginsTest {
     }
 
     @Test
-    void theRootCertificatesOfTheSystem() throws Exception {
+    void logins_work_with_the_root_certificates_of_the_system() throws Exception {
         ClusterBuilder builder =
                 members(2).settings(forEachRole("{sslmode: verify-full, sslrootcert: system}"));
 
@@ -241,7 +241,7 @@ class LoginsTest {
     }
 
     @Test
-    void kerberos() throws Exception {
+    void logins_work_with_kerberos() throws Exception {
         ClusterBuilder builder =
                 members(2)
                         .settings(forEachRole("{password: null}"))
@@ -276,7 +276,7 @@ class LoginsTest {
     }
 
     @Test
-    void aPasswordPolicyThatRefusesHashesSeesThePasswordsAndTheLogDoesNot() throws Exception {
+    void a_password_policy_that_refuses_hashes_sees_the_passwords_and_the_log_does_not() throws Exception {
         Cluster cluster =
                 members(2)
                         .settings("bootstrap: {post_bootstrap: null}")
@@ -298,7 +298,7 @@ class LoginsTest {
 
     /// Java knows `IST`, and no release of PostgreSQL does.
     @Test
-    void theTimeZoneOfTheJvmNeitherPreventsALoginNorHidesThatOfTheServer() throws Exception {
+    void the_time_zone_of_the_jvm_neither_prevents_a_login_nor_hides_that_of_the_server() throws Exception {
         Cluster cluster =
                 members(1)
                         .superuserOverTcp()

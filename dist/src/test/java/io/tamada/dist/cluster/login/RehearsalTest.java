@@ -73,7 +73,7 @@ class RehearsalTest {
     }
 
     @Test
-    void aMistakeOfOneStandbyEndsThePromiseUntilItIsCorrected() throws Exception {
+    void a_misconfigured_standby_raises_an_alarm_until_it_is_corrected() throws Exception {
         Cluster cluster = sample();
         Member primary = cluster.awaitPrimary();
         Member standby = cluster.standbys().getFirst();
@@ -100,7 +100,7 @@ class RehearsalTest {
     }
 
     @Test
-    void aPrimaryRehearsesWhatItNeedsToRejoin() throws Exception {
+    void a_primary_rehearses_what_it_needs_to_rejoin() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(2)
@@ -126,7 +126,7 @@ class RehearsalTest {
     }
 
     @Test
-    void anAlteredRoleIsNoticedInAPauseAndNotTriedAgainAndAgain() throws Exception {
+    void an_altered_role_is_noticed_in_a_pause_and_not_tried_again_and_again() throws Exception {
         Cluster cluster =
                 clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
         Member primary = cluster.awaitPrimary();
@@ -151,7 +151,7 @@ class RehearsalTest {
     }
 
     @Test
-    void aPrimaryBehindAFirewallIsNamedWithTheCommandThatReplacesIt() throws Exception {
+    void a_primary_behind_a_firewall_is_named_with_the_command_that_replaces_it() throws Exception {
         Cluster cluster = sample();
         Member primary = cluster.awaitPrimary();
         List<Member> standbys = cluster.standbys();
@@ -186,7 +186,7 @@ class RehearsalTest {
     }
 
     @Test
-    void aLostHostIsOneAlarmAndALostPrimaryIsNoReplica() throws Exception {
+    void a_lost_host_is_one_alarm_and_a_lost_primary_is_no_replica() throws Exception {
         Cluster cluster = sample();
         cluster.standbys().getFirst().killHost();
         Member primary = cluster.awaitPrimary();
@@ -207,7 +207,7 @@ class RehearsalTest {
     }
 
     @Test
-    void patroniAndAnEarlierReleaseAreRehearsedWithoutEffect() throws Exception {
+    void patroni_and_an_earlier_release_are_rehearsed_without_effect() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .dcs(Dcs.etcd(clusters.etcd(folder).port()))
@@ -246,7 +246,7 @@ class RehearsalTest {
     }
 
     @Test
-    void rulesThatOnlyAPrimaryHasAreNotExpectedOfAStandby() throws Exception {
+    void rules_that_only_a_primary_has_are_not_expected_of_a_standby() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(2)

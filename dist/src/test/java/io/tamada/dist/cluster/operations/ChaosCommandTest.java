@@ -28,7 +28,7 @@ class ChaosCommandTest {
     }
 
     @Test
-    void chaosIsForTestClustersAlone() throws Exception {
+    void chaos_runs_only_on_test_clusters() throws Exception {
         assertThat(cluster.control("", "chaos", "demo", "--force").err())
                 .contains("not marked as a test cluster");
         cluster.ctl("edit-config", "-s", "chaos=allowed", "--force");
@@ -39,7 +39,7 @@ class ChaosCommandTest {
     }
 
     @Test
-    void chaosKillsAgentsThatSomebodyStartsAgain() throws Exception {
+    void chaos_kills_agents_that_are_restarted_externally() throws Exception {
         cluster.ctl("edit-config", "-s", "chaos=allowed", "--force");
         cluster.members().forEach(member -> member.supervise(true));
         assertThat(

@@ -97,7 +97,7 @@ class ConfigurationMistakesTest {
     }
 
     @Test
-    void twoValuesThatConflictNeverReachTheServers() throws Exception {
+    void two_values_that_conflict_never_reach_the_servers() throws Exception {
         ConfigDocument before = client.config();
         List<String> servers = cluster.startTimes();
         push(PAIR);
@@ -111,7 +111,7 @@ class ConfigurationMistakesTest {
 
     @Test
     @Tag("full")
-    void mistakesThatPreventAStart() throws Exception {
+    void the_cluster_survives_settings_that_prevent_a_start() throws Exception {
         survives(
                 PAIR,
                 new Mistake(
@@ -139,7 +139,7 @@ class ConfigurationMistakesTest {
 
     @Test
     @Tag("full")
-    void mistakesInTheAccessRules() throws Exception {
+    void the_cluster_survives_mistakes_in_the_access_rules() throws Exception {
         survives(
                 rules(
                         "invalid authentication method",
@@ -157,7 +157,7 @@ class ConfigurationMistakesTest {
 
     @Test
     @Tag("full")
-    void mistakesInSingleValues() throws Exception {
+    void the_cluster_survives_invalid_single_values() throws Exception {
         survives(
                 new Mistake("work_mem: 'lots'", "setting_rejected", "-p", "work_mem=lots"),
                 new Mistake(
@@ -274,7 +274,7 @@ class ConfigurationMistakesTest {
 
     @Test
     @Tag("full")
-    void theManualsExampleAndTheClient() throws Exception {
+    void check_change_and_undo_work_as_in_the_manual_and_through_the_client() throws Exception {
         Member host = cluster.members().getFirst();
         ConfigDocument first = client.config();
         Procedure manual = new Procedure("operations.md", "Check, change and undo");
@@ -316,7 +316,7 @@ class ConfigurationMistakesTest {
 
     @Test
     @Tag("full")
-    void passwordsAreRotatedWithoutAnOutage() throws Exception {
+    void passwords_are_rotated_without_an_outage() throws Exception {
         Member leader = cluster.awaitPrimary();
         Procedure manual = new Procedure("security.md", "Rotate PostgreSQL's passwords");
         AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());

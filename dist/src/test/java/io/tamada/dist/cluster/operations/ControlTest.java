@@ -77,7 +77,7 @@ class ControlTest {
     }
 
     @Test
-    void whatIsThereIsShown() throws Exception {
+    void the_state_of_the_cluster_is_shown() throws Exception {
         String leader = cluster.awaitPrimary().name();
         assertThat(output("list"))
                 .contains("+ Cluster: demo (")
@@ -95,7 +95,7 @@ class ControlTest {
     }
 
     @Test
-    void theFirstListLeavesAStartUpCacheBehind() throws Exception {
+    void the_first_list_leaves_a_start_up_cache_behind() throws Exception {
         output("list");
         Path libraries = Programs.control().resolveSibling("../lib").normalize();
         Eventually.await(
@@ -114,7 +114,7 @@ class ControlTest {
     }
 
     @Test
-    void aClusterThatIsWellNeedsNoDoctor() throws Exception {
+    void doctor_finds_no_problem_in_a_healthy_cluster() throws Exception {
         Eventually.await(
                 "all is well",
                 () -> {
@@ -126,7 +126,7 @@ class ControlTest {
     }
 
     @Test
-    void aStatementRunsOnTheMemberThatWasAskedFor() throws Exception {
+    void a_statement_runs_on_the_member_that_was_asked_for() throws Exception {
         Shell.Result ran =
                 answering(
                         Account.APPLICATION.password() + "\n",
@@ -162,7 +162,7 @@ class ControlTest {
     }
 
     @Test
-    void theConfigurationIsChangedAndSettingsWaitForARestart() throws Exception {
+    void the_configuration_is_changed_and_settings_wait_for_a_restart() throws Exception {
         assertThat(output("edit-config", "-p", "max_connections=60", "--force"))
                 .contains("+    max_connections: 60")
                 .endsWith("Configuration changed\n");
@@ -183,7 +183,7 @@ class ControlTest {
     }
 
     @Test
-    void whatIsScheduledCanBeTakenBack() throws Exception {
+    void scheduled_operations_can_be_cancelled() throws Exception {
         String replica = aReplica().name();
         assertThat(
                         output(
@@ -207,7 +207,7 @@ class ControlTest {
     }
 
     @Test
-    void theRoleMovesAfterARehearsal() throws Exception {
+    void a_switchover_succeeds_after_its_dry_run() throws Exception {
         Member first = cluster.awaitPrimary();
         String next = aReplica().name();
         assertThat(output("switchover", "--dry-run", "--candidate", next))
@@ -226,7 +226,7 @@ class ControlTest {
     }
 
     @Test
-    void theOldPrimaryGoesOnWhenTheNewOneLacksSomethingWithinTheBound() throws Exception {
+    void the_old_primary_resumes_if_the_candidate_lacks_wal_after_max_gap() throws Exception {
         Member first = cluster.awaitPrimary();
         Member next = aReplica();
         String receiver = next.query("SELECT pid FROM pg_stat_wal_receiver");
@@ -261,7 +261,7 @@ class ControlTest {
     }
 
     @Test
-    void aClusterIsFollowedLive() throws Exception {
+    void watch_follows_the_cluster() throws Exception {
         Path out = folder.resolve("watch.txt");
         Process process =
                 new ProcessBuilder(
@@ -283,7 +283,7 @@ class ControlTest {
     }
 
     @Test
-    void bashLearnsToComplete() throws Exception {
+    void the_completion_script_works_in_bash() throws Exception {
         Process bash =
                 new ProcessBuilder(
                                 "bash",
@@ -301,14 +301,14 @@ class ControlTest {
     }
 
     @Test
-    void aPausedClusterIsToldOfAndResumed() throws Exception {
+    void a_paused_cluster_is_shown_as_paused_and_can_be_resumed() throws Exception {
         assertThat(output("pause", "--wait")).contains("Success: cluster management is paused");
         assertThat(output("list")).contains("Maintenance mode: on");
         assertThat(output("resume", "--wait")).contains("Success: cluster management is resumed");
     }
 
     @Test
-    void inPauseServersThatWereStoppedByHandAreRestarted() throws Exception {
+    void in_pause_servers_that_were_stopped_by_hand_are_restarted() throws Exception {
         Member primary = cluster.awaitPrimary();
         output("pause", "--wait");
         for (Member member : List.of(aReplica(), primary)) {
@@ -323,7 +323,7 @@ class ControlTest {
     }
 
     @Test
-    void aReplicaIsCopiedAnew() throws Exception {
+    void a_replica_is_reinitialized() throws Exception {
         String replica = aReplica().name();
         assertThat(output("reinit", "demo", replica, "--force", "--wait"))
                 .contains("Success: reinitialize for member " + replica)
@@ -332,7 +332,7 @@ class ControlTest {
     }
 
     @Test
-    void aClusterBecomesAStandbyOfAnotherAndStandsOnItsOwnAgain() throws Exception {
+    void a_cluster_is_demoted_to_a_standby_cluster_and_promoted_again() throws Exception {
         assertThat(output("demote-cluster", "--restore-command", "false", "--force"))
                 .contains("Cluster demo is demoted");
         assertThat(output("list")).contains("Standby Leader");
@@ -351,14 +351,14 @@ class ControlTest {
                     switchover nobody --force                 | Error: This cluster has no leader
                     reinit whole pg9 --force                  | Error: No replica among provided members
                     """)
-    void badInputIsOneLineAndChangesNothing(String arguments, String error) throws Exception {
+    void bad_input_is_one_line_and_changes_nothing(String arguments, String error) throws Exception {
         Shell.Result ran = run(arguments.strip().split(" "));
         assertThat(ran.err()).startsWith(error).hasLineCount(1);
         assertThat(ran.code()).isEqualTo(1);
     }
 
     @Test
-    void aScheduleInThePastIsRefused() throws Exception {
+    void a_schedule_in_the_past_is_refused() throws Exception {
         Shell.Result ran =
                 run("--strict-exit", "switchover", "--force", "--scheduled", "2001-01-01T03:00Z");
         assertThat(ran.out()).contains("Switchover failed, details: 422, ");
@@ -367,7 +367,7 @@ class ControlTest {
 
     @Test
     @Order(LAST)
-    void aClusterIsRemovedFromItsStore() throws Exception {
+    void a_cluster_is_removed_from_the_dcs() throws Exception {
         output("pause", "--wait");
         String leader = cluster.awaitPrimary().name();
         assertThat(answering("demo\nYes I am aware\nnobody\n", "remove", "demo").err())

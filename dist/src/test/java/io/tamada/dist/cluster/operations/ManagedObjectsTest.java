@@ -50,7 +50,7 @@ class ManagedObjectsTest {
     }
 
     @Test
-    void theSlotsOfDepartedMembersGiveWayAndTheLimitIsNamed() throws Exception {
+    void the_slots_of_departed_members_give_way_and_the_limit_is_named() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(2)
@@ -86,7 +86,7 @@ class ManagedObjectsTest {
     }
 
     @Test
-    void whatWasChangedBehindTheAgentIsReportedUntilItIsUndone() throws Exception {
+    void changes_that_bypass_the_agent_are_reported_until_they_are_undone() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(1)
@@ -115,7 +115,7 @@ class ManagedObjectsTest {
     }
 
     @Test
-    void aNewAddressIsPublishedWhenTheServerListensOnIt() throws Exception {
+    void a_new_address_is_published_when_the_server_listens_on_it() throws Exception {
         Cluster cluster =
                 clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
         Member primary = cluster.awaitPrimary();
@@ -157,7 +157,7 @@ class ManagedObjectsTest {
     }
 
     @Test
-    void logicalDecodingFollowsTheSynchronousStandbyOrIsReportedAsBlocked() throws Exception {
+    void logical_decoding_follows_the_synchronous_standby_or_is_reported_as_blocked() throws Exception {
         Path initdb = Programs.unpacked("postgresql-18", "usr/lib/postgresql/18/bin/initdb");
         Cluster cluster =
                 clusters.in(folder)

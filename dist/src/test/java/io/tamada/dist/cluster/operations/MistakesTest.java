@@ -52,7 +52,7 @@ class MistakesTest {
 
     /// At the same time each member has another one.
     @Test
-    void eachIsToldAndMended() throws Exception {
+    void each_mistake_is_reported_until_it_is_corrected() throws Exception {
         List<String> servers = List.of(primary.startTime(), second.startTime());
         parametersProgramsAndDataOfAnotherVersion();
         aLibraryACallbackAndHalfACopy();

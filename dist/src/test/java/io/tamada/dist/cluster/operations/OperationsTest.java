@@ -44,7 +44,7 @@ class OperationsTest {
 
     /// What is done every week, then the upgrades, on one cluster.
     @Test
-    void aClusterIsChangedAndUpgraded() throws Exception {
+    void a_cluster_is_changed_and_upgraded() throws Exception {
         thePrimaryMoves();
         parametersChange();
         aMemberIsCopiedAnew();
@@ -56,7 +56,7 @@ class OperationsTest {
     }
 
     @Test
-    void aMemberIsTaggedAndDrainedWithoutALostCommit() throws Exception {
+    void a_member_is_tagged_and_drained_without_a_lost_commit() throws Exception {
         cluster.configure(Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
         cluster.awaitSynchronousStandby();
         try (AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members())) {

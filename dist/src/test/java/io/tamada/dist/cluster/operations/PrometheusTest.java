@@ -39,7 +39,7 @@ class PrometheusTest {
     private final int port = FreePorts.next();
 
     @Test
-    void thePanelsHaveDataAndTheAlertsFollowAFailover() throws Exception {
+    void the_panels_have_data_and_the_alerts_follow_a_failover() throws Exception {
         Path program = Programs.unpacked("prometheus", "usr/bin/prometheus");
         Cluster cluster = SampleCluster.start(clusters.in(folder), true);
         clusters.closing(new AcknowledgedWrites(cluster.members()));

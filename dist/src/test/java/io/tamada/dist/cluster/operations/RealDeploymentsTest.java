@@ -65,7 +65,7 @@ class RealDeploymentsTest {
     }
 
     @Test
-    void aTakeoverFromPatroniReleasesNoWaitingCommit() throws Exception {
+    void a_takeover_from_patroni_releases_no_waiting_commit() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(2)
@@ -101,7 +101,7 @@ class RealDeploymentsTest {
     }
 
     @Test
-    void anOverrideOfTheSynchronousStandbysIsUndone() throws Exception {
+    void an_override_of_the_synchronous_standbys_is_undone() throws Exception {
         Cluster cluster = clusters.in(folder).members(2).dynamic(STRICT).start();
         cluster.awaitSynchronousStandby();
         Member primary = cluster.awaitPrimary();
@@ -118,7 +118,7 @@ class RealDeploymentsTest {
     }
 
     @Test
-    void aMemberWithANamesakeIsNotSynchronous() throws Exception {
+    void a_member_whose_name_another_standby_uses_is_not_synchronous() throws Exception {
         Cluster cluster = clusters.in(folder).dynamic(STRICT).start();
         cluster.awaitSynchronousStandby();
         Member primary = cluster.awaitPrimary();
@@ -142,7 +142,7 @@ class RealDeploymentsTest {
     }
 
     @Test
-    void restoredKeysDoNotPromoteAStaleMember() throws Exception {
+    void restored_keys_do_not_promote_a_stale_member() throws Exception {
         EtcdServer etcd = clusters.etcd(folder);
         Cluster cluster =
                 clusters.in(folder)
@@ -181,7 +181,7 @@ class RealDeploymentsTest {
     }
 
     @Test
-    void aCopyOfTheLeaderDoesNotStartItsServer() throws Exception {
+    void a_copy_of_the_leader_does_not_start_its_server() throws Exception {
         Cluster cluster =
                 clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
         Member leader = cluster.awaitPrimary();
@@ -204,7 +204,7 @@ class RealDeploymentsTest {
     }
 
     @Test
-    void aSwitchoverToAStandbyThatDoesNotStreamFails() throws Exception {
+    void a_switchover_to_a_standby_that_does_not_stream_fails() throws Exception {
         Cluster cluster = clusters.in(folder).members(2).start();
         Member primary = cluster.awaitPrimary();
         Member stale = cluster.membersExcept(primary).getFirst();

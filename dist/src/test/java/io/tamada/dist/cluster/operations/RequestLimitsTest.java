@@ -64,7 +64,7 @@ class RequestLimitsTest {
     }
 
     @Test
-    void largeBodies() throws Exception {
+    void the_agent_survives_large_request_bodies() throws Exception {
         String list = "{\"x\":[" + "{},".repeat(330_000) + "{}]}";
         assertThat(atOnce(8, request("PATCH /config", list))).isSubsetOf(413, 503).contains(413);
 
@@ -76,7 +76,7 @@ class RequestLimitsTest {
     @Test
     @Tag("full")
     @Timeout(600)
-    void everyKindOfLoad() throws Exception {
+    void the_agent_survives_every_kind_of_load() throws Exception {
         loadRestApi();
         String raft = String.valueOf(member.settings().at("raft", "self_addr"));
         for (int i = 0; i < 1_000; i++) {
@@ -94,7 +94,7 @@ class RequestLimitsTest {
     @Test
     @Tag("full")
     @Timeout(600)
-    void everyKindOfLoadOverTls() throws Exception {
+    void the_agent_survives_every_kind_of_load_over_tls() throws Exception {
         Certificates authority = Certificates.authority(folder);
         Certificates.Signed own = authority.sign("member", "127.0.0.1");
         member.edit(
@@ -111,7 +111,7 @@ class RequestLimitsTest {
     @Test
     @Tag("full")
     @Timeout(600)
-    void manyVersionsOfALargeConfiguration() throws Exception {
+    void the_agent_survives_many_versions_of_a_large_configuration() throws Exception {
         for (int version = 0; version < 60; version++) {
             storeLargeConfiguration(version);
         }

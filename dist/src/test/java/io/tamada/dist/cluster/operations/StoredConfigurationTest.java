@@ -38,7 +38,7 @@ class StoredConfigurationTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void noFileKeepsAReplacedPassword() throws Exception {
+    void no_file_keeps_a_replaced_password() throws Exception {
         Member member = clusters.in(folder).members(1).start().awaitPrimary();
         set(member, "archive_command", "true --password hunter");
         Eventually.await(
@@ -78,7 +78,7 @@ class StoredConfigurationTest {
     }
 
     @Test
-    void theLargestReadableConfigurationCanBeChanged() throws Exception {
+    void the_largest_readable_configuration_can_be_changed() throws Exception {
         EtcdServer etcd =
                 clusters.closing(EtcdServer.single(folder, "--max-request-bytes", "8000000"))
                         .start()

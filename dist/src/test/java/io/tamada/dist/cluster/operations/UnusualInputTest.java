@@ -30,7 +30,7 @@ class UnusualInputTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void aScopeThatPostgresShortensAndEscapesNeedsNoRestart() throws Exception {
+    void a_scope_that_postgres_shortens_and_escapes_needs_no_restart() throws Exception {
         Cluster cluster =
                 clusters.in(folder).members(1).settings("scope: " + "münchen-".repeat(9)).start();
         Member member = cluster.awaitPrimary();
@@ -44,7 +44,7 @@ class UnusualInputTest {
     }
 
     @Test
-    void aRuleWithManyQuotedNamesBlocksNoChange() throws Exception {
+    void a_rule_with_many_quoted_names_blocks_no_change() throws Exception {
         Member member = clusters.in(folder).members(1).start().awaitPrimary();
         String rule =
                 IntStream.range(0, 500)
@@ -67,7 +67,7 @@ class UnusualInputTest {
     }
 
     @Test
-    void aConfigurationThatCannotBeReadBeginsAPauseAndDoesNotEndIt() throws Exception {
+    void a_configuration_that_cannot_be_read_begins_a_pause_and_does_not_end_it() throws Exception {
         EtcdServer etcd = clusters.etcd(folder);
         Cluster cluster = clusters.in(folder).members(1).dcs(Dcs.etcd(etcd.port())).start();
         Member member = cluster.awaitPrimary();

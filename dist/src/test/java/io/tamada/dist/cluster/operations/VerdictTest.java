@@ -31,7 +31,7 @@ class VerdictTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void aStandbyThatIsNeverPromotedAndThenLost() throws Exception {
+    void the_verdict_follows_a_standby_that_cannot_be_promoted_and_is_then_lost() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .names("Db-")
@@ -90,7 +90,7 @@ class VerdictTest {
 
     @Test
     @Tag("full")
-    void routineWorkRaisesNoAlarmAndPromisesEndWithTheirEvidence() throws Exception {
+    void routine_work_raises_no_alarm_and_guarantees_are_shown_only_with_evidence() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .dynamic("synchronous_mode: true")

@@ -24,7 +24,7 @@ class WhyAfterRestartTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void itTellsWhoTookOverWhenAndWhy() throws Exception {
+    void why_reports_which_member_took_over_when_and_why() throws Exception {
         Cluster cluster = clusters.in(folder).start();
         Member first = cluster.awaitPrimary();
 

@@ -36,7 +36,7 @@ class ConsulAndEtcd2Test {
 
     @ParameterizedTest
     @ValueSource(strings = {"consul", "etcd"})
-    void noAcknowledgedCommitIsLost(String section) throws Exception {
+    void no_acknowledged_commit_is_lost(String section) throws Exception {
         ServerProcess server = startServer(section);
         Cluster cluster = on(section, server).dynamic("{synchronous_mode: true}").start();
         AcknowledgedWrites writes = new AcknowledgedWrites(cluster.members());
@@ -71,7 +71,7 @@ class ConsulAndEtcd2Test {
 
     @ParameterizedTest
     @ValueSource(strings = {"consul", "etcd"})
-    void patroniSharesTheCluster(String section) throws Exception {
+    void patroni_shares_the_cluster(String section) throws Exception {
         new MixedClusterTest().play(on(section, startServer(section)));
     }
 

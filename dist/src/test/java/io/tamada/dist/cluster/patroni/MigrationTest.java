@@ -47,7 +47,7 @@ class MigrationTest {
     /// The configuration is outside the data directory, and the superuser has only peer
     /// authentication.
     @Test
-    void inTheStyleOfDebiansPackaging() throws Exception {
+    void a_cluster_with_debians_layout_migrates_and_returns() throws Exception {
         Cluster cluster =
                 strict().settings(
                                 """
@@ -85,7 +85,7 @@ class MigrationTest {
 
     /// Every login of an agent is by certificate, each with another form of key.
     @Test
-    void withClientCertificates() throws Exception {
+    void a_cluster_with_client_certificates_migrates_and_returns() throws Exception {
         Certificates authority = Certificates.authority(folder.resolve("pki"));
         Certificates.Signed server = authority.sign("server", "127.0.0.1");
         Path superuser = authority.signRsa("postgres", "127.0.0.1").certificate();
@@ -127,7 +127,7 @@ class MigrationTest {
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void aBusyClusterLosesALeaderOfEachSoftwareWhileItIsMixed() throws Exception {
+    void a_busy_mixed_cluster_survives_the_loss_of_a_patroni_and_a_tamada_leader() throws Exception {
         BusyReplacement.play(
                 clusters.in(folder, Programs.patroni())
                         .dcs(Dcs.etcd(clusters.etcd(folder).port()))

@@ -46,19 +46,19 @@ class MixedClusterTest {
     private Cluster cluster;
 
     @Test
-    void onEtcd() throws Exception {
+    void patroni_and_tamada_share_a_cluster_on_etcd() throws Exception {
         play(Backends.on("etcd", clusters, folder));
     }
 
     @Test
     @Tag("full")
-    void onZooKeeper() throws Exception {
+    void patroni_and_tamada_share_a_cluster_on_zookeeper() throws Exception {
         play(Backends.on("zookeeper", clusters, folder));
     }
 
     @Test
     @Tag("full")
-    void onKubernetes() throws Exception {
+    void patroni_and_tamada_share_a_cluster_on_kubernetes() throws Exception {
         play(Backends.on("kubernetes", clusters, folder));
     }
 

@@ -74,7 +74,7 @@ class PatroniInterfaceTest {
     }
 
     @Test
-    void everyCallLooksTheSame() throws Exception {
+    void every_call_has_the_same_result_as_with_patroni() throws Exception {
         start();
         healthy();
         leaderChanges();

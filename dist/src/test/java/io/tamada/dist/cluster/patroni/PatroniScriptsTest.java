@@ -67,7 +67,7 @@ class PatroniScriptsTest {
     private record Life(Map<String, List<String>> calls, Set<String> contexts) {}
 
     @Test
-    void theyAreCalledAlikeButForWhatTheMigrationPageLists() throws Exception {
+    void scripts_are_called_as_by_patroni_except_for_the_documented_differences() throws Exception {
         Life patroni = live("patroni", Programs.patroni());
         Life tamada = live("tamada", Programs.tamada());
 

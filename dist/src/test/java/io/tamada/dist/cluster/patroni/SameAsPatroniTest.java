@@ -182,7 +182,7 @@ class SameAsPatroniTest {
     }
 
     @Test
-    void theSameHistoryLooksTheSame() throws Exception {
+    void the_same_events_give_the_same_state_as_with_patroni() throws Exception {
         bootstrap();
         reloadAndRestart();
         pauseAndCrash();
@@ -193,7 +193,7 @@ class SameAsPatroniTest {
     }
 
     @Test
-    void aStandbyClusterLooksTheSame() throws Exception {
+    void a_standby_cluster_has_the_same_state_as_with_patroni() throws Exception {
         bootstrap();
         standbyCluster();
 

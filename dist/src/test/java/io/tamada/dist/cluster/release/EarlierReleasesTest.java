@@ -39,19 +39,19 @@ class EarlierReleasesTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void membersOfTheLatestReleaseAreUpgradedOneByOne() throws Exception {
+    void members_of_the_latest_release_are_upgraded_one_by_one() throws Exception {
         upgradeOneByOne(LATEST, "raft");
     }
 
     @Test
     @Tag("full")
-    void membersOfTheLatestReleaseAreUpgradedOneByOneOnEtcd() throws Exception {
+    void members_of_the_latest_release_are_upgraded_one_by_one_on_etcd() throws Exception {
         upgradeOneByOne(LATEST, "etcd");
     }
 
     @Test
     @Tag("full")
-    void membersOfTheOldestCompatibleReleaseAreUpgradedOneByOne() throws Exception {
+    void members_of_the_oldest_compatible_release_are_upgraded_one_by_one() throws Exception {
         upgradeOneByOne(OLDEST_COMPATIBLE, "raft");
     }
 
@@ -73,7 +73,7 @@ class EarlierReleasesTest {
         "688215eb, etcd",
         "9e13c47e, etcd"
     })
-    void whatAnOlderReleaseStoredOpensAfterAllAgentsWereStopped(String commit, String dcs)
+    void what_an_older_release_stored_opens_after_all_agents_were_stopped(String commit, String dcs)
             throws Exception {
         Software old = Programs.release(commit);
         Software today = Programs.tamada();
@@ -110,7 +110,7 @@ class EarlierReleasesTest {
     /// The upgraded members are the majority of the embedded DCS, so the primary depends on them.
     @Test
     @Tag("full")
-    void aRollingUpgradeFromATooOldReleaseRaisesAnAlarmAndStopsNothing() throws Exception {
+    void a_rolling_upgrade_from_a_too_old_release_raises_an_alarm_and_stops_nothing() throws Exception {
         Software today = Programs.tamada();
         Cluster cluster = start(Programs.release(TOO_OLD), "raft");
         Member primary = cluster.awaitPrimary();
@@ -188,7 +188,7 @@ class EarlierReleasesTest {
     @Test
     @Tag("full")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void aBusyClusterLosesALeaderOfEachReleaseWhileItIsMixed() throws Exception {
+    void a_busy_mixed_cluster_survives_the_loss_of_a_leader_of_each_release() throws Exception {
         BusyReplacement.play(clusters.in(folder, Programs.release(LATEST)), folder);
     }
 

@@ -41,7 +41,7 @@ class ConsumerSlotsTest {
     }
 
     @Test
-    void aConsumersSlotIsKeptUntilAnotherMemberLeads() throws Exception {
+    void a_consumers_slot_is_kept_until_another_member_leads() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .members(2)
@@ -70,7 +70,7 @@ class ConsumerSlotsTest {
     }
 
     @Test
-    void aFormerPrimaryDropsSlotsThatAreNotOnItsRecord() throws Exception {
+    void a_former_primary_drops_slots_that_are_not_on_its_record() throws Exception {
         Cluster cluster =
                 clusters.in(folder).members(2).dcs(Dcs.etcd(clusters.etcd(folder).port())).start();
         cluster.awaitHealthy();
@@ -88,7 +88,7 @@ class ConsumerSlotsTest {
     }
 
     @Test
-    void aRestoreDoesNotCreateALogicalSlotThatItsBackupDoesNotList() throws Exception {
+    void a_restore_does_not_create_a_logical_slot_that_its_backup_does_not_list() throws Exception {
         EtcdServer etcd = clusters.etcd(folder);
         Cluster cluster =
                 clusters.in(folder)
@@ -119,7 +119,7 @@ class ConsumerSlotsTest {
     }
 
     @Test
-    void aLostLogicalSlotIsNotCreatedAgainWithAnEmptiedDcs() throws Exception {
+    void a_lost_logical_slot_is_not_created_again_with_an_emptied_dcs() throws Exception {
         EtcdServer etcd = clusters.etcd(folder);
         Cluster cluster =
                 clusters.in(folder)

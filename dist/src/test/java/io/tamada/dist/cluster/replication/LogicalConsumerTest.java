@@ -41,7 +41,7 @@ class LogicalConsumerTest {
     private Cluster cluster;
 
     @Test
-    void theAgentsCarryTheSlot() throws Exception {
+    void no_change_is_missed_when_the_agents_synchronize_the_slot() throws Exception {
         cluster = logical().start();
         missesNothing("NOT pg_is_in_recovery() OR confirmed_flush_lsn IS NOT NULL");
     }
@@ -49,7 +49,7 @@ class LogicalConsumerTest {
     /// Since PostgreSQL 17 the servers can do it themselves.
     @Test
     @Tag("full")
-    void theServersCarryTheSlot() throws Exception {
+    void no_change_is_missed_when_postgres_synchronizes_the_slot() throws Exception {
         Path initdb = Programs.unpacked("postgresql-17", "usr/lib/postgresql/17/bin/initdb");
         cluster =
                 logical()
@@ -62,7 +62,7 @@ class LogicalConsumerTest {
 
     @Test
     @Tag("full")
-    void aPrimaryThatIsCutOffSendsNoCommitThatTheFailoverLoses() throws Exception {
+    void a_primary_that_is_cut_off_sends_no_commit_that_the_failover_loses() throws Exception {
         Path initdb = Programs.unpacked("postgresql-18", "usr/lib/postgresql/18/bin/initdb");
         int etcd = clusters.etcd(folder).port();
         cluster =

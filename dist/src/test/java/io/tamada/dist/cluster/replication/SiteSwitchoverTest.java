@@ -99,7 +99,7 @@ class SiteSwitchoverTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"9.6", "19"})
-    void theDemotionWaitsForTheOtherSite(String version) throws Exception {
+    void the_demotion_waits_for_the_other_site(String version) throws Exception {
         Sites sites = withStalledLink(version);
         FutureTask<Shell.Result> demotion = new FutureTask<>(sites::demote);
         Thread.startVirtualThread(demotion);
@@ -115,7 +115,7 @@ class SiteSwitchoverTest {
     }
 
     @Test
-    void theDemotionFailsAndOnlyAnOperatorGivesUpTheWal() throws Exception {
+    void the_demotion_fails_and_only_an_operator_gives_up_the_wal() throws Exception {
         Sites sites = withStalledLink("19");
 
         Shell.Result demotion = sites.demote();

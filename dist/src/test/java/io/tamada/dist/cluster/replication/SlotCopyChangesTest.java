@@ -66,7 +66,7 @@ class SlotCopyChangesTest {
     }
 
     @Test
-    void theVerdictNamesTheSlotUntilPostgresHasSynchronizedIt() throws Exception {
+    void the_verdict_names_the_slot_until_postgres_has_synchronized_it() throws Exception {
         // PostgreSQL cannot complete a copy while the consumer is behind the standby's horizon.
         primary.query("CREATE TABLE t (i int)");
         synchronize(true);
@@ -82,7 +82,7 @@ class SlotCopyChangesTest {
     }
 
     @Test
-    void theAgentsTakeOverACopyThatPostgresNoLongerSynchronizes() throws Exception {
+    void the_agents_take_over_a_copy_that_postgres_no_longer_synchronizes() throws Exception {
         synchronize(true);
         consumeUntil("synced AND NOT temporary");
 
@@ -97,7 +97,7 @@ class SlotCopyChangesTest {
     }
 
     @Test
-    void aCopyStaysUntilOneWithTheNewFailoverOptionReplacesIt() throws Exception {
+    void a_copy_stays_until_one_with_the_new_failover_option_replaces_it() throws Exception {
         ProcessBuilder psql =
                 new ProcessBuilder(
                                 programs.resolve("psql").toString(),
@@ -116,7 +116,7 @@ class SlotCopyChangesTest {
     }
 
     @Test
-    void aSynchronizedSlotThatIsNoLongerDeclaredIsKeptAndReported() throws Exception {
+    void a_synchronized_slot_that_is_no_longer_declared_is_kept_and_reported() throws Exception {
         synchronize(true);
         consumeUntil("synced AND NOT temporary");
 

@@ -29,7 +29,7 @@ class SlotRestartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"11", "19"})
-    void theStandbysTakeTurnsAndCommitsGoOn(String version) throws Exception {
+    void the_standbys_restart_one_at_a_time_and_commits_continue(String version) throws Exception {
         Path initdb =
                 Programs.unpacked(
                         "postgresql-" + version, "usr/lib/postgresql/" + version + "/bin/initdb");

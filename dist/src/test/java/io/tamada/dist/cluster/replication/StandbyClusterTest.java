@@ -58,7 +58,7 @@ class StandbyClusterTest {
     }
 
     @Test
-    void theSecondPlaceTakesOverAndGivesBack() throws Exception {
+    void the_second_site_takes_over_and_switches_back() throws Exception {
         theSecondFollowsTheFirst();
         AgentLogs.assertNoAlarm(east);
         AgentLogs.assertNoAlarm(west);

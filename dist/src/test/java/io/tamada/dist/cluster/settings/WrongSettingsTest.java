@@ -67,7 +67,7 @@ class WrongSettingsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aMistakeIsRefusedOrNamedOrHarmless(boolean secured) throws Exception {
+    void a_mistake_is_refused_or_named_or_harmless(boolean secured) throws Exception {
         Pattern selected = Pattern.compile(System.getProperty("tamada.test.mistakes", ""));
         List<WrongSetting> mistakes =
                 WrongSetting.in(secured ? SampleCluster.security(folder) : SampleCluster.sample())

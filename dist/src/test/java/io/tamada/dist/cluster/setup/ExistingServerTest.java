@@ -95,7 +95,7 @@ class ExistingServerTest {
     }
 
     @Test
-    void serversBecomeMembersWithoutARestart() throws Exception {
+    void servers_become_members_without_a_restart() throws Exception {
         List<String> started = List.of(primary.startTime(), standby.startTime());
         createRoles();
         generateConfiguration(primary);
@@ -133,7 +133,7 @@ class ExistingServerTest {
 
     @Test
     @Tag("full")
-    void aFileWithoutAModeLeavesTheServerItsSynchronousStandby() throws Exception {
+    void a_file_without_a_mode_leaves_the_server_its_synchronous_standby() throws Exception {
         createRoles();
         String names = "SHOW synchronous_standby_names";
         try (Connection connection = primary.connect("postgres");

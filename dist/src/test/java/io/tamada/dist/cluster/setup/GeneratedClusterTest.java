@@ -36,7 +36,7 @@ class GeneratedClusterTest {
     private final List<GeneratedHost> hosts = new ArrayList<>();
 
     @Test
-    void itIsHealthyRequiresTlsAndCanBeOperated() throws Exception {
+    void a_generated_cluster_is_healthy_requires_tls_and_can_be_operated() throws Exception {
         List<String> addresses = List.of(FIRST, "127.0.0.3", "127.0.0.4");
         Path members = GeneratedHost.generate(folder, addresses.toArray(String[]::new));
         for (String address : addresses) {

@@ -46,7 +46,7 @@ class HostIdentityTest {
     }
 
     @Test
-    void aNameThatMeansLoopbackIsNamedForEachPort() throws Exception {
+    void a_host_name_that_resolves_to_loopback_is_reported_for_each_port() throws Exception {
         hasAPartnerOnAnotherHost();
 
         assertThat(validated())
@@ -61,7 +61,7 @@ class HostIdentityTest {
     }
 
     @Test
-    void aClusterOnOneHostAndWildcardsAreQuiet() throws Exception {
+    void a_cluster_on_one_host_and_wildcards_cause_no_warning() throws Exception {
         host.edit("raft: {partner_addrs: ['db2:%s']}".formatted(ports.raft()));
         assertThat(validated()).isEmpty();
 
@@ -81,7 +81,7 @@ class HostIdentityTest {
     }
 
     @Test
-    void aVoterNamesItsAddressAndItsCertificate() throws Exception {
+    void a_voter_names_its_address_and_its_certificate() throws Exception {
         hasAPartnerOnAnotherHost();
         host.reissue("extendedKeyUsage = serverAuth");
 
@@ -92,7 +92,7 @@ class HostIdentityTest {
     }
 
     @Test
-    void whatACertificateLacksIsNamedBeforeTheStart() throws Exception {
+    void what_a_certificate_lacks_is_named_before_the_start() throws Exception {
         host.reissue("extendedKeyUsage = serverAuth", "subjectAltName = DNS:other");
 
         assertThat(validated())
@@ -111,7 +111,7 @@ class HostIdentityTest {
     }
 
     @Test
-    void aCertificateWithoutPurposesOrWithOnlyAWildcardIsEnough() throws Exception {
+    void a_certificate_without_purposes_or_with_only_a_wildcard_is_enough() throws Exception {
         host.reissue("subjectAltName = DNS:*.example.com");
         host.edit("restapi: {connect_address: 'DB1.example.com:8008'}");
 
@@ -126,7 +126,7 @@ class HostIdentityTest {
     }
 
     @Test
-    void theDoctorExpectsNoReplicationFromTheLoopbackAddressOfTheName() throws Exception {
+    void the_doctor_expects_no_replication_from_the_loopback_address_of_the_name() throws Exception {
         host.edit(
                 "postgresql: {pg_hba: ['host all all 127.0.0.1/32 md5', 'hostssl replication all 10.0.0.0/24 md5']}");
         lead();
@@ -135,7 +135,7 @@ class HostIdentityTest {
     }
 
     @Test
-    void aRenewalAndAReloadNameWhatACertificateLacks() throws Exception {
+    void a_renewal_and_a_reload_name_what_a_certificate_lacks() throws Exception {
         lead();
 
         host.reissue("extendedKeyUsage = serverAuth", "subjectAltName = DNS:localhost");

@@ -55,7 +55,7 @@ class MajorUpgradeTest {
     }
 
     @Test
-    void theClusterIsUpgradedAndRolledBack() throws Exception {
+    void the_cluster_is_upgraded_and_rolled_back() throws Exception {
         String version = leader.query("SHOW server_version");
         String rules = Files.readString(leader.data().resolve("pg_hba.conf"));
         leader.query("CREATE TABLE kept AS SELECT generate_series(1, 1000) n");

@@ -51,19 +51,19 @@ class PowerLossTest {
     }
 
     @Test
-    void theLeaderLosesPowerBeforeTheNewPrimaryStarts() throws Exception {
+    void an_upgrade_survives_a_power_loss_of_the_leader_before_the_new_primary_starts() throws Exception {
         cutAt(InterruptedUpgrades.STEPS.subList(0, 5), Cluster::awaitPrimary);
     }
 
     @Test
-    void theLeaderLosesPowerLater() throws Exception {
+    void an_upgrade_survives_a_power_loss_of_the_leader_in_the_later_steps() throws Exception {
         cutAt(
                 InterruptedUpgrades.STEPS.subList(5, InterruptedUpgrades.STEPS.size()),
                 Cluster::awaitPrimary);
     }
 
     @Test
-    void aStandbyLosesPower() throws Exception {
+    void an_upgrade_survives_a_power_loss_of_a_standby() throws Exception {
         cutAt(
                 List.of(
                         "stopping the old server",
@@ -93,7 +93,7 @@ class PowerLossTest {
     }
 
     @Test
-    void theWalThatARewindHasSavedSurvives() throws Exception {
+    void the_wal_that_a_rewind_has_saved_survives() throws Exception {
         Cluster cluster = builder.members(2).dynamic("maximum_lag_on_failover: 1000000000").start();
         cluster.awaitHealthy();
         Member old = cluster.awaitPrimary();

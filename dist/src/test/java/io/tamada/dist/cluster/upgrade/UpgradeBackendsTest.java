@@ -31,7 +31,7 @@ class UpgradeBackendsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"consul", "zookeeper", "kubernetes", "etcd2", "raft"})
-    void anUpgradeIsRolledBackAndTheNextOneFinishes(String backend) throws Exception {
+    void an_upgrade_is_rolled_back_and_the_next_one_finishes(String backend) throws Exception {
         Cluster cluster =
                 Backends.on(backend, clusters, folder)
                         .dynamic("{synchronous_mode: true, failsafe_mode: true}")

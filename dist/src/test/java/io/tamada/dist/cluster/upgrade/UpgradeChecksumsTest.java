@@ -28,7 +28,7 @@ class UpgradeChecksumsTest {
 
     @ParameterizedTest
     @CsvSource({"13, 16", "18, 19"})
-    void aStandbyWithoutChecksumsIsCloned(int from, int to) throws Exception {
+    void a_standby_without_checksums_is_cloned(int from, int to) throws Exception {
         Cluster cluster = clusters.in(folder).members(2).postgres(programs(from)).start();
 
         cluster.awaitHealthy();

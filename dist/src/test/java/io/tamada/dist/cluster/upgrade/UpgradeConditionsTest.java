@@ -33,7 +33,7 @@ class UpgradeConditionsTest {
     @RegisterExtension private final Clusters clusters = new Clusters();
 
     @Test
-    void theArchiverCatchesUpWhileClientsAreServed() throws Exception {
+    void the_archiver_catches_up_while_clients_are_served() throws Exception {
         Path archive = Files.createDirectory(folder.resolve("archive"));
         Path block = folder.resolve("block");
         Path calls = folder.resolve("calls");
@@ -87,7 +87,7 @@ class UpgradeConditionsTest {
     }
 
     @Test
-    void theCheckReadsTheMountsAndTheServersOwnSettings() throws Exception {
+    void the_check_reads_the_mounts_and_the_servers_own_settings() throws Exception {
         MountNamespace mounts = clusters.closing(new MountNamespace());
         Cluster cluster =
                 clusters.in(folder)

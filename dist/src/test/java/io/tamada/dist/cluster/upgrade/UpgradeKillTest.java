@@ -46,22 +46,22 @@ class UpgradeKillTest {
     }
 
     @Test
-    void theLeadersAgentIsKilledBeforeTheNewPrimaryStarts() throws Exception {
+    void an_upgrade_survives_a_killed_leader_agent_before_the_new_primary_starts() throws Exception {
         killLeader(STEPS.subList(0, 5), Member::killAgent);
     }
 
     @Test
-    void theLeadersAgentIsKilledLater() throws Exception {
+    void an_upgrade_survives_a_killed_leader_agent_in_the_later_steps() throws Exception {
         killLeader(STEPS.subList(5, STEPS.size()), Member::killAgent);
     }
 
     @Test
-    void theLeadersHostIsKilledBeforeTheNewPrimaryStarts() throws Exception {
+    void an_upgrade_survives_a_killed_leader_host_before_the_new_primary_starts() throws Exception {
         killLeader(STEPS.subList(0, 5), Member::killHost);
     }
 
     @Test
-    void theLeadersHostIsKilledLater() throws Exception {
+    void an_upgrade_survives_a_killed_leader_host_in_the_later_steps() throws Exception {
         killLeader(STEPS.subList(5, STEPS.size()), Member::killHost);
     }
 
@@ -79,7 +79,7 @@ class UpgradeKillTest {
     }
 
     @Test
-    void theStandbysRollBackWithoutALeaderThatStaysAway() throws Exception {
+    void the_standbys_roll_back_without_a_leader_that_stays_away() throws Exception {
         Member leader = fixture.leader;
         upgrades.survive(
                 leader,
@@ -96,7 +96,7 @@ class UpgradeKillTest {
     }
 
     @Test
-    void aStandbysHostIsKilled() throws Exception {
+    void an_upgrade_survives_a_killed_standby_host() throws Exception {
         for (String step :
                 List.of(
                         "stopping the old server",

@@ -89,7 +89,7 @@ class UpgradeRecoveryTest {
     }
 
     @Test
-    void aRollbackNeedsProofThatAPausedPrimaryHasStopped() throws Exception {
+    void a_rollback_needs_proof_that_a_paused_primary_has_stopped() throws Exception {
         start(Programs.tamada(), "{}");
         upgrade("--hold=" + standby);
         assertThat(leader.rest().get("/journal?limit=1000").body()).contains("upgrade_convert");
@@ -108,7 +108,7 @@ class UpgradeRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theUpgradedDataServesAgainWhenTheWayBackIsLost(boolean duringClone) throws Exception {
+    void the_upgraded_data_serves_again_when_the_held_standby_is_lost(boolean duringClone) throws Exception {
         Path reached = folder.resolve("reached");
         Path block = folder.resolve("block");
         Path waits =
@@ -150,7 +150,7 @@ class UpgradeRecoveryTest {
         "9e13c47e, --rollback, old on 15",
         "b3461859, --finish, new on 17"
     })
-    void anUpgradeOfAnEarlierReleaseCanBeEnded(String commit, String option, String row)
+    void an_upgrade_of_an_earlier_release_can_be_ended(String commit, String option, String row)
             throws Exception {
         start(Programs.release(commit), "{}");
         upgrade("--hold=" + standby);
@@ -172,7 +172,7 @@ class UpgradeRecoveryTest {
     }
 
     @Test
-    void anOldBackupIsNoCloneOfTheNewVersionButRestoresTheOldOne() throws Exception {
+    void an_old_backup_is_no_clone_of_the_new_version_but_restores_the_old_one() throws Exception {
         start(Programs.tamada(), "postgresql: {recovery_conf: {recovery_min_apply_delay: 1s}}");
         Path backup = folder.resolve("backup");
         Process copy =

@@ -79,13 +79,13 @@ class UpgradeTest {
     }
 
     @Test
-    void standbysKeepTheirTableFilesAndNoCommitIsLost() throws Exception {
+    void standbys_keep_their_table_files_and_no_commit_is_lost() throws Exception {
         upgradeAndFinish(start(15, "{}", UpgradeFixture.Layout.PLAIN), 17);
     }
 
     @Test
     @Tag("full")
-    void aLogicalSlotThatIsNotCarriedOverIsLostAlsoAfterARollback() throws Exception {
+    void a_logical_slot_that_is_not_carried_over_is_lost_also_after_a_rollback() throws Exception {
         UpgradeFixture fixture =
                 start(
                         15,
@@ -118,7 +118,7 @@ class UpgradeTest {
 
     @Test
     @Tag("full")
-    void aProgramUpgradesWithoutAWayBack() throws Exception {
+    void a_program_upgrades_without_a_way_back() throws Exception {
         UpgradeFixture fixture = start(15, "{}", UpgradeFixture.Layout.PLAIN);
         ClusterClient client =
                 clusters.closing(ClusterClient.fromConfig(fixture.leader.configuration()).open());
@@ -137,7 +137,7 @@ class UpgradeTest {
 
     @Test
     @Tag("full")
-    void aStrictlySynchronousClusterWithDebiansLayoutGoesFrom13To18() throws Exception {
+    void a_strictly_synchronous_cluster_with_debians_layout_goes_from_13_to18() throws Exception {
         UpgradeFixture fixture = start(13, "{}", UpgradeTest::separate);
         fixture.cluster.configure(
                 Map.of("synchronous_mode", true, "synchronous_mode_strict", true));
@@ -151,7 +151,7 @@ class UpgradeTest {
 
     @Test
     @Tag("full")
-    void aClusterGoesFrom18To19AndThenFailsOverAndRewinds() throws Exception {
+    void a_cluster_goes_from_18_to19_and_then_fails_over_and_rewinds() throws Exception {
         UpgradeFixture fixture =
                 start(
                         18,
@@ -239,7 +239,7 @@ class UpgradeTest {
 
     @Test
     @Tag("full")
-    void aRollbackDiscardsTheNewCommitsAndKeepsTheUpgradedData() throws Exception {
+    void a_rollback_discards_the_new_commits_and_keeps_the_upgraded_data() throws Exception {
         UpgradeFixture fixture =
                 start(15, "{synchronous_mode: true, failsafe_mode: true}", UpgradeTest::separate);
         Cluster cluster = fixture.cluster;
@@ -289,7 +289,7 @@ class UpgradeTest {
 
     @Test
     @Tag("full")
-    void aFailureBeforeTheFirstWriteRollsBackByItself() throws Exception {
+    void a_failure_before_the_first_write_rolls_back_by_itself() throws Exception {
         UpgradeFixture fixture =
                 start(15, "{postgresql: {post_upgrade: /bin/false}}", UpgradeTest::separate);
         String rows = digest(fixture.leader);
@@ -316,7 +316,7 @@ class UpgradeTest {
 
     @Test
     @Tag("full")
-    void aMemberThatReturnsWithTheOldDataNeverLeads() throws Exception {
+    void a_member_that_returns_with_the_old_data_never_leads() throws Exception {
         UpgradeFixture fixture = start(14, "{}", UpgradeFixture.Layout.PLAIN);
         String rows = digest(fixture.leader);
         fixture.held.stop();
@@ -346,7 +346,7 @@ class UpgradeTest {
 
     @Test
     @Tag("full")
-    void theManualsCommandsOnlyDelayTheClientsOfPgBouncer() throws Exception {
+    void the_manuals_commands_only_delay_the_clients_of_pgbouncer() throws Exception {
         Cluster cluster =
                 clusters.in(folder)
                         .dynamic("{synchronous_mode: quorum, synchronous_mode_strict: true}")
@@ -398,7 +398,7 @@ class UpgradeTest {
     /// `scram_iterations`, which version 15 rejects.
     @Test
     @Tag("full")
-    void aCurrentPgBouncerReportsTheVersionAfterAnUpgradeAndItsRollback() throws Exception {
+    void a_current_pgbouncer_reports_the_version_after_an_upgrade_and_its_rollback() throws Exception {
         Cluster cluster = clusters.in(folder).members(2).build();
         List<PgBouncer> poolers = new ArrayList<>();
         for (Member member : cluster.members()) {
@@ -439,7 +439,7 @@ class UpgradeTest {
 
     @Test
     @Tag("full")
-    void aSlotOnAnotherPluginPassesTheCheck() throws Exception {
+    void a_slot_on_another_plugin_passes_the_check() throws Exception {
         UpgradeFixture fixture =
                 start(
                         17,
@@ -463,7 +463,7 @@ class UpgradeTest {
 
     @Test
     @Tag("full")
-    void forceAloneDoesNotOverrideASchemaThatFailsItsTrial() throws Exception {
+    void force_alone_does_not_override_a_schema_that_fails_its_trial() throws Exception {
         UpgradeFixture fixture = start(15, "{}", UpgradeFixture.Layout.PLAIN);
         fixture.leader.query("CREATE VIEW stale AS SELECT checkpoints_timed FROM pg_stat_bgwriter");
         String started = fixture.leader.startTime();
@@ -479,7 +479,7 @@ class UpgradeTest {
 
     @Test
     @Tag("full")
-    void theCheckReportsEveryObstacleAndChangesNothing() throws Exception {
+    void the_check_reports_every_obstacle_and_changes_nothing() throws Exception {
         UpgradeFixture fixture =
                 start(
                         15,

@@ -65,13 +65,13 @@ public final class LeaseKeeper {
     /// Returns the lease if it is held and has not expired; otherwise null.
     public @Nullable HeldLease current() {
         HeldLease lease = held.get();
-        return lease != null && lease.edgeNanos() - time.nanos() > 0 ? lease : null;
+        return lease != null && lease.expiryNanos() - time.nanos() > 0 ? lease : null;
     }
 
     /// Returns when the lease expires or has expired; null if it was released or refused.
-    public @Nullable Long edgeNanos() {
+    public @Nullable Long expiryNanos() {
         HeldLease lease = held.get();
-        return lease == null ? null : lease.edgeNanos();
+        return lease == null ? null : lease.expiryNanos();
     }
 
     /// Whether the lease is still held in the given period, that is, without an interruption.
@@ -132,7 +132,7 @@ public final class LeaseKeeper {
         }
         HeldLease shorter =
                 new HeldLease(this, lease.grant(), expiry(time.nanos(), wanted), tenure.get());
-        return shorter.edgeNanos() - lease.edgeNanos() < 0 && held.compareAndSet(lease, shorter)
+        return shorter.expiryNanos() - lease.expiryNanos() < 0 && held.compareAndSet(lease, shorter)
                 ? shorter
                 : held.get();
     }
@@ -197,11 +197,11 @@ public final class LeaseKeeper {
         if (lease == null) {
             return new WriteResult.Refused("no lease is held");
         }
-        boolean answered = time.tryLock(calls, by.remaining().dividedBy(2));
+        boolean locked = time.tryLock(calls, by.remaining().dividedBy(2));
         try {
             return store.releaseLeader(lease.grant(), by);
         } finally {
-            if (answered) {
+            if (locked) {
                 calls.unlock();
             }
         }

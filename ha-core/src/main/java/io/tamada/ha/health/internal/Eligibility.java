@@ -42,7 +42,7 @@ public record Eligibility(
 
     /// The obstacles that concern the data. With one of them, a member's WAL position does not prove that it has the
     /// commits that it confirmed.
-    private static final Set<PromotionObstacle> OF_DATA =
+    private static final Set<PromotionObstacle> DATA_OBSTACLES =
             Set.of(PromotionObstacle.DIVERGED, PromotionObstacle.NOT_CAUGHT_UP);
 
     /// Compares candidates with what the last leader published, as an election does. WAL and timelines that contain no
@@ -50,7 +50,7 @@ public record Eligibility(
     /// that the synchronous standbys had confirmed.
     public static Eligibility of(ClusterView view, ClusterSettings settings) {
         Lsn acknowledged = acknowledged(view, settings);
-        TimelineHistory.Switch unused = firstUnused(view, settings);
+        TimelineHistory.Switch unused = firstSwitchWithoutCommits(view, settings);
         int required =
                 unused != null
                         ? unused.parent().value()
@@ -83,7 +83,7 @@ public record Eligibility(
 
     /// Returns the first timeline switch after which no commit is known to have been acknowledged;
     /// null if there is none, or if `check_timeline` demands the latest timeline.
-    private static TimelineHistory.@Nullable Switch firstUnused(
+    private static TimelineHistory.@Nullable Switch firstSwitchWithoutCommits(
             ClusterView view, ClusterSettings settings) {
         Lsn acknowledged = acknowledged(view, settings);
         TimelineHistory history = view.history();
@@ -96,9 +96,9 @@ public record Eligibility(
     }
 
     /// Returns a copy that compares candidates with a running leader, which may not have published its state yet.
-    public Eligibility toReplace(Lsn now, long behindMax, int on, Lineage history) {
+    public Eligibility againstRunningLeader(Lsn now, long behindMax, int memberTimeline, Lineage history) {
         return new Eligibility(
-                view, settings, now, behindMax, Math.max(view.timeline(), on), history);
+                view, settings, now, behindMax, Math.max(view.timeline(), memberTimeline), history);
     }
 
     /// Whether synchronous replication is both configured and recorded in the DCS.
@@ -122,17 +122,17 @@ public record Eligibility(
     /// Whether the member may be requested as a candidate; its position is checked later. A
     /// failover without a leader may name diverged or restored data, because that is how an
     /// operator chooses a branch.
-    public boolean admits(FailoverRequest request, Answered a) {
+    public boolean acceptsAsCandidate(FailoverRequest request, Answered a) {
         boolean choosesBranch =
                 request instanceof FailoverRequest.Failover
                         && view.isLeaderless()
                         && !a.obstacles().isEmpty()
-                        && OF_DATA.containsAll(a.obstacles());
+                        && DATA_OBSTACLES.containsAll(a.obstacles());
         return !a.tags().noFailover() && (!a.watchdogFailed() || choosesBranch);
     }
 
     /// Returns the first objection for one of the given reasons; null if there is none.
-    public @Nullable Objection first(MemberName name, PeerAnswer answer, Set<Reason> among) {
+    public @Nullable Objection firstObjection(MemberName name, PeerAnswer answer, Set<Reason> among) {
         return objections(name, answer, among).findFirst().orElse(null);
     }
 
@@ -160,7 +160,7 @@ public record Eligibility(
     }
 
     private @Nullable String check(Reason reason, MemberName name, Answered a) {
-        int on = a.timeline() == null ? 0 : a.timeline().value();
+        int memberTimeline = a.timeline() == null ? 0 : a.timeline().value();
         long lag = position.minus(a.position());
         String limit =
                 lag > settings.maximumLagOnFailover()
@@ -186,25 +186,25 @@ public record Eligibility(
                             : null;
             // `check_timeline` also excludes servers whose timeline is unknown.
             case OLD_TIMELINE ->
-                    history && on < timeline && (on > 0 || settings.checkTimeline())
+                    history && memberTimeline < timeline && (memberTimeline > 0 || settings.checkTimeline())
                             ? "is on %s, behind the cluster timeline %s"
                                     .formatted(
-                                            on > 0 ? "timeline " + on : "an unknown timeline",
+                                            memberTimeline > 0 ? "timeline " + memberTimeline : "an unknown timeline",
                                             timeline)
                             : null;
             case DIVERGED ->
                     history
                                     && hasLeft(
                                             WalHistory.of(view.history(), view.timeline()),
-                                            on,
+                                            memberTimeline,
                                             a.position())
-                                    && !leavesOnlyUnusedTimelines(on)
+                                    && !leavesOnlyUnusedTimelines(memberTimeline)
                             ? "has WAL on timeline "
-                                    + on
+                                    + memberTimeline
                                     + " that is not part of the cluster history"
                             : null;
             case REPLAYING ->
-                    history && a.replaying() && on < view.timeline()
+                    history && a.replaying() && memberTimeline < view.timeline()
                             ? "is still replaying WAL of an earlier timeline, which may have diverged"
                             : null;
             case NO_DCS ->
@@ -225,22 +225,22 @@ public record Eligibility(
                 && last.timeline().value() > view.timeline();
     }
 
-    private boolean leavesOnlyUnusedTimelines(int on) {
-        TimelineHistory.Switch unused = firstUnused(view, settings);
-        return unused != null && on >= unused.parent().value();
+    private boolean leavesOnlyUnusedTimelines(int memberTimeline) {
+        TimelineHistory.Switch unused = firstSwitchWithoutCommits(view, settings);
+        return unused != null && memberTimeline >= unused.parent().value();
     }
 
     /// Whether the member's WAL position counts toward the quorum of an election. A member that cannot be promoted
     /// still shows what it has confirmed, unless its data may have diverged or was replaced. Earlier releases do not
     /// report why they cannot be promoted, so their position does not count then.
-    public static boolean vouches(Answered a) {
-        Set<PromotionObstacle> reasons = lasting(a);
+    public static boolean hasReliablePosition(Answered a) {
+        Set<PromotionObstacle> reasons = watchdogFailedReasons(a);
         return !a.watchdogFailed()
-                || (!reasons.isEmpty() && Collections.disjoint(reasons, OF_DATA));
+                || (!reasons.isEmpty() && Collections.disjoint(reasons, DATA_OBSTACLES));
     }
 
     /// Returns the reasons for `watchdog_failed`.
-    private static Set<PromotionObstacle> lasting(Answered a) {
+    private static Set<PromotionObstacle> watchdogFailedReasons(Answered a) {
         return a.obstacles().stream()
                 .filter(o -> o != PromotionObstacle.DCS_UNREACHABLE)
                 .collect(Collectors.toSet());
@@ -249,7 +249,7 @@ public record Eligibility(
     /// Returns why the member reports `watchdog_failed`. The text is generic for Patroni and earlier releases, which
     /// give no reason.
     public static String obstacles(Answered a) {
-        List<String> known = lasting(a).stream().sorted().map(PromotionObstacle::text).toList();
+        List<String> known = watchdogFailedReasons(a).stream().sorted().map(PromotionObstacle::text).toList();
         return known.isEmpty()
                 ? "it has no usable watchdog or storage, or its data has diverged"
                 : String.join("; ", known);

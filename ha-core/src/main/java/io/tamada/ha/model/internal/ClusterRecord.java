@@ -148,7 +148,7 @@ public record ClusterRecord(
     ///
     /// @param published whether a leader has just published this position, which proves that the DCS is current even if
     ///     this record disagrees
-    public ClusterRecord seeing(ClusterView view, boolean published) {
+    public ClusterRecord updatedFrom(ClusterView view, boolean published) {
         ClusterRecord stored = of(view);
         if (!isOfSameCluster(stored)) {
             return stored;
@@ -183,7 +183,7 @@ public record ClusterRecord(
     }
 
     /// Returns this record merged with that of another member. The newer state takes precedence.
-    public ClusterRecord learning(ClusterRecord other) {
+    public ClusterRecord mergedWith(ClusterRecord other) {
         boolean same = systemId != null && Objects.equals(systemId, other.systemId);
         if (!same) {
             return this;
@@ -199,7 +199,7 @@ public record ClusterRecord(
                 newer.progress,
                 newer.sync,
                 newer.syncWrites,
-                configWrites.learning(other.configWrites));
+                configWrites.mergedWith(other.configWrites));
     }
 
     /// Whether the member is recorded with another host or port. A change between HTTP and HTTPS is ignored.
@@ -222,14 +222,14 @@ public record ClusterRecord(
 
     /// Returns this record for unauthenticated readers, without anything that is derived from the text of the
     /// configuration.
-    public ClusterRecord shown() {
+    public ClusterRecord withoutConfigDigests() {
         return new ClusterRecord(
-                systemId, members, leader, progress, sync, syncWrites, configWrites.revisions());
+                systemId, members, leader, progress, sync, syncWrites, configWrites.withoutDigests());
     }
 
     /// Returns this record for data with the given system identifier. If the record belongs to another cluster, the
     /// result is empty.
-    public ClusterRecord about(SystemId data) {
+    public ClusterRecord forSystemId(SystemId data) {
         ClusterRecord kept = systemId == null || systemId.equals(data) ? this : NONE;
         return new ClusterRecord(
                 data,
@@ -242,7 +242,7 @@ public record ClusterRecord(
     }
 
     /// Whether the records differ in more than the positions, which change in every HA cycle.
-    public boolean differsInSubstance(ClusterRecord other) {
+    public boolean differsBeyondPositions(ClusterRecord other) {
         return !Objects.equals(systemId, other.systemId)
                 || !members.equals(other.members)
                 || !Objects.equals(leader, other.leader)

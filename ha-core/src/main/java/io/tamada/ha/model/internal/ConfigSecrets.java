@@ -41,7 +41,7 @@ public final class ConfigSecrets {
     ///
     /// @param setting the dotted path
     /// @param masked the text without its secrets
-    public record Place(String setting, String masked) {
+    public record SecretLocation(String setting, String masked) {
 
         /// Returns the secrets in a value at this location, that is, the parts that the masks replace.
         public List<String> secretsIn(Object value) {
@@ -96,12 +96,12 @@ public final class ConfigSecrets {
     }
 
     public static ConfigDocument masked(ConfigDocument config) {
-        return replaced(config, (place, _) -> place.masked());
+        return replaced(config, (location, _) -> location.masked());
     }
 
     /// @param secret whether the value is at or below a [secret key][#isSecret]
     public static @Nullable Object masked(@Nullable Object value, boolean secret) {
-        return replaced("", value, secret, (place, _) -> place.masked());
+        return replaced("", value, secret, (location, _) -> location.masked());
     }
 
     public static String masked(String text) {
@@ -117,13 +117,13 @@ public final class ConfigSecrets {
 
     /// Returns the values that contain secrets, by location. The entries of a list that differ only in their secrets
     /// share a location, and are returned in their order.
-    public static Map<Place, List<Object>> of(ConfigDocument config) {
-        Map<Place, List<Object>> found = new LinkedHashMap<>();
+    public static Map<SecretLocation, List<Object>> of(ConfigDocument config) {
+        Map<SecretLocation, List<Object>> found = new LinkedHashMap<>();
         var _ =
                 replaced(
                         config,
-                        (place, value) -> {
-                            found.computeIfAbsent(place, _ -> new ArrayList<>()).add(value);
+                        (location, value) -> {
+                            found.computeIfAbsent(location, _ -> new ArrayList<>()).add(value);
                             return value;
                         });
         return found;
@@ -131,8 +131,8 @@ public final class ConfigSecrets {
 
     /// Returns the locations at which `earlier` has a mask instead of its secret. If `current` has the same asterisks,
     /// they are the real value and are not reported.
-    public static List<Place> missing(ConfigDocument earlier, ConfigDocument current) {
-        Map<Place, List<Object>> present = of(current);
+    public static List<SecretLocation> missing(ConfigDocument earlier, ConfigDocument current) {
+        Map<SecretLocation, List<Object>> present = of(current);
         return of(earlier).entrySet().stream()
                 .filter(e -> e.getValue().contains(e.getKey().masked()))
                 .filter(e -> !e.getValue().equals(present.get(e.getKey())))
@@ -141,16 +141,16 @@ public final class ConfigSecrets {
     }
 
     /// Returns the error message for an earlier configuration that cannot be restored without these secrets.
-    public static String notKept(Collection<Place> missing) {
+    public static String missingSecretsMessage(Collection<SecretLocation> missing) {
         Set<String> settings = new TreeSet<>();
-        missing.forEach(place -> settings.add(place.setting()));
+        missing.forEach(location -> settings.add(location.setting()));
         return "The history keeps no secrets, and those in %s have changed since; run tamadactl edit-config --undo without --force, which asks for them, or set the earlier values yourself"
                 .formatted(String.join(", ", settings));
     }
 
     /// Replaces each value that has a secret by the result of the function.
     public static ConfigDocument replaced(
-            ConfigDocument config, BiFunction<Place, Object, Object> replacement) {
+            ConfigDocument config, BiFunction<SecretLocation, Object, Object> replacement) {
         return ConfigDocument.of(replacedEntries("", config.root(), false, replacement));
     }
 
@@ -158,7 +158,7 @@ public final class ConfigSecrets {
             String path,
             @Nullable Object value,
             boolean secret,
-            BiFunction<Place, Object, Object> replacement) {
+            BiFunction<SecretLocation, Object, Object> replacement) {
         return switch (value) {
             case null -> null;
             case Map<?, ?> map -> replacedEntries(path, map, secret, replacement);
@@ -168,8 +168,8 @@ public final class ConfigSecrets {
                 yield items;
             }
             case String text when !secret ->
-                    hasSecret(text) ? replacement.apply(new Place(path, masked(text)), text) : text;
-            default -> secret ? replacement.apply(new Place(path, MASK), value) : value;
+                    hasSecret(text) ? replacement.apply(new SecretLocation(path, masked(text)), text) : text;
+            default -> secret ? replacement.apply(new SecretLocation(path, MASK), value) : value;
         };
     }
 
@@ -177,7 +177,7 @@ public final class ConfigSecrets {
             String path,
             Map<?, ?> map,
             boolean secret,
-            BiFunction<Place, Object, Object> replacement) {
+            BiFunction<SecretLocation, Object, Object> replacement) {
         Map<String, @Nullable Object> result = new LinkedHashMap<>();
         map.forEach((key, value) -> {
             String name = String.valueOf(key);

@@ -42,7 +42,7 @@ public record KeyVersions(String current, List<String> replaced) {
     }
 
     /// Returns a copy without the digests, which could be used to guess a secret in the value.
-    KeyVersions revisions() {
+    KeyVersions withoutDigests() {
         return new KeyVersions(
                 revision(current), replaced.stream().map(KeyVersions::revision).toList());
     }
@@ -52,10 +52,10 @@ public record KeyVersions(String current, List<String> replaced) {
         return digest < 0 ? write : write.substring(0, digest);
     }
 
-    /// Marks the current version as replaced if another member has seen it replaced. That member's [#revisions] are not
+    /// Marks the current version as replaced if another member has seen it replaced. That member's [#withoutDigests] are not
     /// kept, because a restored DCS uses them again.
-    KeyVersions learning(KeyVersions other) {
-        return other.revisions().hasReplaced(revisions()) ? followedBy(LATER) : this;
+    KeyVersions mergedWith(KeyVersions other) {
+        return other.withoutDigests().hasReplaced(withoutDigests()) ? followedBy(LATER) : this;
     }
 
     boolean describes(int hash) {

@@ -10,11 +10,11 @@ public record StoredRecords(ClusterRecord own, @Nullable ClusterRecord learned) 
 
     public static final StoredRecords NONE = new StoredRecords(ClusterRecord.NONE, null);
 
-    /// See [ClusterRecord#differsInSubstance].
-    public boolean differsInSubstance(StoredRecords other) {
-        return own.differsInSubstance(other.own)
+    /// See [ClusterRecord#differsBeyondPositions].
+    public boolean differsBeyondPositions(StoredRecords other) {
+        return own.differsBeyondPositions(other.own)
                 || ((learned == null || other.learned == null)
                         ? (learned != null || other.learned != null)
-                        : learned.differsInSubstance(other.learned));
+                        : learned.differsBeyondPositions(other.learned));
     }
 }

@@ -92,12 +92,12 @@ public final class Values {
             return OptionalLong.empty();
         }
         String unit = m.group(2);
-        Long worth = unit.isEmpty() ? Long.valueOf(base) : units.get(unit);
-        if (worth == null) {
+        Long factor = unit.isEmpty() ? Long.valueOf(base) : units.get(unit);
+        if (factor == null) {
             return OptionalLong.empty();
         }
         try {
-            BigDecimal number = number(m.group(1)).multiply(BigDecimal.valueOf(worth));
+            BigDecimal number = number(m.group(1)).multiply(BigDecimal.valueOf(factor));
             return OptionalLong.of(
                     number.divide(BigDecimal.valueOf(base), 0, RoundingMode.HALF_EVEN)
                             .longValueExact());

@@ -8,7 +8,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.policy.Observation;
-import io.tamada.ha.policy.questions.recovery.Connections;
+import io.tamada.ha.policy.questions.recovery.ConnectionFailures;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a switchover lossless: either the successor has the shutdown checkpoint, or the old
@@ -21,32 +21,32 @@ public final class Handover {
     private Handover() {}
 
     /// Whether this member can receive the last WAL. If it cannot, the primary is not stopped.
-    public static boolean receivesWal(Knowledge k, ClusterView view, MemberName name) {
+    public static boolean receivesWal(DecisionInput k, ClusterView view, MemberName name) {
         if (k.standbyCluster()) {
             return true;
         }
         MemberStatus member = view.member(name);
-        boolean says = member != null && "streaming".equals(member.replicationState());
+        boolean reportsStreaming = member != null && "streaming".equals(member.replicationState());
         return k.seen().postgres() instanceof LocalPostgres.Primary p
-                ? says
+                ? reportsStreaming
                         || p.server().senders().stream()
                                 .anyMatch(s -> s.applicationName().equalsIgnoreCase(name.value()))
-                : says
+                : reportsStreaming
                         && k.seen().postgres().mayAcceptWrites()
-                        && Connections.mayBeServing(k.seen());
+                        && ConnectionFailures.mayBeServing(k.seen());
     }
 
     /// Whether the old leader has released the lease and this standby has all of its WAL, so that no other member can
     /// have more.
     public static boolean isComplete(
-            Knowledge k, ClusterView view, @Nullable FailoverRequest request, Lsn mine) {
+            DecisionInput k, ClusterView view, @Nullable FailoverRequest request, Lsn mine) {
         return k.standbyCluster()
                 || (wasReleased(k.seen(), view, request) && !mine.isBefore(view.status().optime()));
     }
 
     /// Whether the old leader has released the lease and this standby lacks some of its WAL.
     public static boolean isIncomplete(
-            Knowledge k, ClusterView view, @Nullable FailoverRequest request, Lsn mine) {
+            DecisionInput k, ClusterView view, @Nullable FailoverRequest request, Lsn mine) {
         return !k.standbyCluster()
                 && wasReleased(k.seen(), view, request)
                 && mine.isBefore(view.status().optime());

@@ -24,7 +24,7 @@ public sealed interface Situation {
     record Leaving(@Nullable ClusterView view) implements Situation {}
 
     /// The DCS is unreachable.
-    record StoreSilent(String problem) implements Situation {}
+    record DcsUnreachable(String problem) implements Situation {}
 
     /// A background task is running.
     record Busy(ClusterView view, PostgresTask task, Duration elapsed) implements Situation {}
@@ -57,7 +57,7 @@ public sealed interface Situation {
             return new Leaving(view);
         }
         if (view == null) {
-            return new StoreSilent(((StoreAnswer.Silent) seen.store()).problem());
+            return new DcsUnreachable(((StoreAnswer.Silent) seen.store()).problem());
         }
         if (seen.task() instanceof TaskView.Running(PostgresTask task, Duration elapsed, _)) {
             return new Busy(view, task, elapsed);
@@ -87,14 +87,14 @@ public sealed interface Situation {
         }
         return switch (view.leader()) {
             case LeaderKey.HeldBy(MemberName name, _, _) -> new Following(view, name);
-            case LeaderKey.Free() -> promised(seen, view);
+            case LeaderKey.Free() -> withoutLeaderKey(seen, view);
         };
     }
 
     /// A primary that has this member's failsafe consent remains the leader until that consent
     /// expires.
-    private static Situation promised(Observation seen, ClusterView view) {
-        if (seen.bindingPromise() instanceof FailsafePromise(var ping, _, _)) {
+    private static Situation withoutLeaderKey(Observation seen, ClusterView view) {
+        if (seen.unexpiredConsent() instanceof FailsafePromise(var ping, _, _)) {
             return new Following(FailsafeView.withRequest(view, ping), ping.name());
         }
         return new Leaderless(view);

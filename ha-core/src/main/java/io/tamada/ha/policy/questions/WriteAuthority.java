@@ -29,8 +29,8 @@ public record WriteAuthority(Basis basis, long untilNanos) {
     public static WriteAuthority of(@Nullable HeldLease lease, boolean refused, LeaseState state) {
         WriteAuthority own = NONE;
         if (lease != null) {
-            Basis basis = state.isDoubted() ? Basis.UNVERIFIED_LEASE : Basis.LEASE;
-            own = new WriteAuthority(basis, lease.edgeNanos());
+            Basis basis = state.needsVerification() ? Basis.UNVERIFIED_LEASE : Basis.LEASE;
+            own = new WriteAuthority(basis, lease.expiryNanos());
         } else if (state.graceUntilNanos() != 0) {
             own = new WriteAuthority(Basis.GRACE, state.graceUntilNanos());
         }

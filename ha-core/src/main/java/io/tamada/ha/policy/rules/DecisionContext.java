@@ -21,8 +21,8 @@ import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.Step;
-import io.tamada.ha.policy.questions.Knowledge;
-import io.tamada.ha.policy.questions.Pause;
+import io.tamada.ha.policy.questions.DecisionInput;
+import io.tamada.ha.policy.questions.PausePermissions;
 import io.tamada.ha.policy.questions.WriteAuthority;
 import io.tamada.ha.port.OrderResult;
 import io.tamada.ha.port.PostgresOrder;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// rejected alternatives.
 ///
 /// It is mutable, but never escapes `HaPolicy.decide`, which remains a pure function.
-public final class DecisionContext implements Knowledge {
+public final class DecisionContext implements DecisionInput {
 
     public final Observation seen;
     public final Memory.Draft memory;
@@ -68,9 +68,9 @@ public final class DecisionContext implements Knowledge {
         return memory.build();
     }
 
-    /// Whether the rule may fire. Only maintenance mode prevents that; see [Pause].
+    /// Whether the rule may fire. Only maintenance mode prevents that; see [PausePermissions].
     public boolean permits(Rule rule) {
-        return Pause.permits(this, rule);
+        return PausePermissions.permits(this, rule);
     }
 
     /// Whether a scheduled action is so late that it is discarded.
@@ -84,12 +84,12 @@ public final class DecisionContext implements Knowledge {
     }
 
     /// Records a key and value in the journal, for programs to read.
-    public void fact(String key, String value) {
+    public void addJournalFact(String key, String value) {
         facts.put(key, value);
     }
 
     /// Records why a rule does not apply, and returns null so that the next rule is evaluated.
-    public @Nullable Decision pass(String reason) {
+    public @Nullable Decision skipBecause(String reason) {
         because(reason);
         return null;
     }
@@ -109,13 +109,13 @@ public final class DecisionContext implements Knowledge {
 
     /// A group of rules that returns a decision, or null if none of them applies.
     @FunctionalInterface
-    public interface Consideration {
+    public interface RuleGroup {
         @Nullable Decision decide();
     }
 
     /// Evaluates the rules in order until one decides; null if none does.
-    public @Nullable Decision firstIfAny(Consideration... rules) {
-        for (Consideration rule : rules) {
+    public @Nullable Decision firstIfAny(RuleGroup... rules) {
+        for (RuleGroup rule : rules) {
             Decision decision = rule.decide();
             if (decision != null) {
                 return decision;
@@ -125,7 +125,7 @@ public final class DecisionContext implements Knowledge {
     }
 
     /// Evaluates the rules in order until one decides. The last one must always decide.
-    public Decision first(Consideration... rules) {
+    public Decision first(RuleGroup... rules) {
         return Objects.requireNonNull(firstIfAny(rules), "no rule produced a decision");
     }
 
@@ -134,11 +134,11 @@ public final class DecisionContext implements Knowledge {
     }
 
     public Decision holdFor(Duration atMost, Rule rule, Object... details) {
-        return said(new Decision.Hold(rule, atMost), details);
+        return withMessage(new Decision.Hold(rule, atMost), details);
     }
 
     public Decision begin(Rule rule, PostgresTask task, Object... details) {
-        return said(new Decision.Begin(rule, task, null), details);
+        return withMessage(new Decision.Begin(rule, task, null), details);
     }
 
     public Decision startStandby(Rule rule, Upstream from, boolean leads, Object... details) {
@@ -146,7 +146,7 @@ public final class DecisionContext implements Knowledge {
     }
 
     public Decision operate(Rule rule, PostgresOrder order, Object... details) {
-        return said(new Decision.Operate(rule, order), details);
+        return withMessage(new Decision.Operate(rule, order), details);
     }
 
     public Decision write(Rule rule, DcsEntry entry, Precondition when, Object... details) {
@@ -169,13 +169,13 @@ public final class DecisionContext implements Knowledge {
     }
 
     public Decision coordinate(Rule rule, CoordinationStep step, Object... details) {
-        return said(new Decision.Coordinate(rule, step), details);
+        return withMessage(new Decision.Coordinate(rule, step), details);
     }
 
     /// Releases the lease. This also ends the grace period during which the primary could keep running without its
     /// leader key.
     public Decision release(Rule rule, @Nullable Lsn lastPosition, Object... details) {
-        memory.lease = memory.lease.releases();
+        memory.lease = memory.lease.afterRelease();
         return coordinate(rule, new CoordinationStep.Release(lastPosition), details);
     }
 
@@ -183,7 +183,7 @@ public final class DecisionContext implements Knowledge {
         return coordinate(rule, new CoordinationStep.Acquire(mode), details);
     }
 
-    public <D extends Decision> D said(D decision, Object... details) {
+    public <D extends Decision> D withMessage(D decision, Object... details) {
         says = decision.rule().sentence(me(), details);
         return decision;
     }
@@ -195,11 +195,11 @@ public final class DecisionContext implements Knowledge {
 
     /// Whether the lease is held, and this rule has not tried to release it in this HA cycle.
     public boolean mayRelease(Rule rule) {
-        return seen.lease() != null && notYet(rule);
+        return seen.lease() != null && hasNotFired(rule);
     }
 
     /// Whether the rule fired in this HA cycle and the DCS granted the lease.
-    public boolean granted(Rule rule) {
+    public boolean wasGranted(Rule rule) {
         return seen.evidence().outcomes().get(rule)
                 instanceof Outcome.OfLease(LeaseResult.Granted _);
     }
@@ -211,12 +211,12 @@ public final class DecisionContext implements Knowledge {
 
     /// Returns a request to the peers that have not been queried in this HA cycle; null if there
     /// are none.
-    public @Nullable Decision askMissing(Rule rule, Collection<Peer> peers) {
+    public @Nullable Decision queryRemainingPeers(Rule rule, Collection<Peer> peers) {
         Set<Peer> missing =
                 peers.stream().filter(p -> answerOf(p.name()) == null).collect(Collectors.toSet());
         return missing.isEmpty() || seen.evidence().has(rule)
                 ? null
-                : said(new Decision.AskPeers(rule, missing), Decision.namesOf(missing));
+                : withMessage(new Decision.AskPeers(rule, missing), Decision.namesOf(missing));
     }
 
     public WriteAuthority authority() {
@@ -224,7 +224,7 @@ public final class DecisionContext implements Knowledge {
     }
 
     /// Returns how long this member may still accept writes; negative if it may not.
-    public Duration entitledFor() {
+    public Duration writeTimeLeft() {
         return authority().remainingAt(seen.now());
     }
 
@@ -240,14 +240,14 @@ public final class DecisionContext implements Knowledge {
     }
 
     /// Returns the position that standbys should have after a clean shutdown.
-    public @Nullable Lsn published() {
+    public @Nullable Lsn shutdownPosition() {
         ControlData.Shutdown shutdown = shutdown();
         return shutdown == null ? null : shutdown.publish();
     }
 
     /// Returns how long a start or another long operation has made no progress. If progress is not
     /// measured, this is the total elapsed time.
-    public Duration stalled(Duration elapsed) {
+    public Duration timeWithoutProgress(Duration elapsed) {
         ServerHealth.Progress progress = seen.health().progress();
         return progress == null ? elapsed : progress.stalled();
     }

@@ -27,8 +27,8 @@ public record AgentState(
     public static final AgentState NONE = new AgentState(null, false, null, false, null);
 
     public AgentState beginCycle(Observed seen) {
-        Long first = seen.since(firstTurnNanos, true);
-        Long dcs = seen.since(dcsSinceNanos, seen.view() != null);
+        Long first = seen.holdsSince(firstTurnNanos, true);
+        Long dcs = seen.holdsSince(dcsSinceNanos, seen.view() != null);
         return new AgentState(first, seen.paused(), configured, startedWithoutStore, dcs);
     }
 
@@ -53,7 +53,7 @@ public record AgentState(
                 firstTurnNanos, wasPaused, settings, startedWithoutStore, dcsSinceNanos);
     }
 
-    public AgentState startsWithoutDcs() {
+    public AgentState withStartedWithoutDcs() {
         return new AgentState(firstTurnNanos, wasPaused, configured, true, dcsSinceNanos);
     }
 
@@ -65,7 +65,7 @@ public record AgentState(
     /// Whether a member key may be missing only because of a recent outage of the DCS. After an outage, each member
     /// gets one ttl to write its key again, plus the timeout of its requests to the peers that failed during the
     /// outage.
-    public boolean keysMayReturn(Observed seen) {
+    public boolean mayMemberKeysReturn(Observed seen) {
         Duration peers = LeaseMargins.peerTimeout(seen.settings().timings());
         return !seen.hasLasted(dcsSinceNanos, seen.ttl().plus(peers));
     }

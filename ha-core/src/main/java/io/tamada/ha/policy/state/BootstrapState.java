@@ -50,21 +50,21 @@ public record BootstrapState(Phase phase, @Nullable IdleClaim idleClaim, Founder
 
     public BootstrapState update(Observed seen, ClusterView view) {
         if (clusterExists(view)) {
-            return know(Founders.UNKNOWN);
+            return withFounders(Founders.UNKNOWN);
         }
         Set<MemberName> restoring = new HashSet<>(founders.restoring);
         restoring.removeAll(view.members().keySet());
         view.members().values().stream()
                 .filter(member -> member.extra().restores() && !member.name().equals(seen.name()))
                 .forEach(member -> restoring.add(member.name()));
-        return know(new Founders(restoring, founders.complete));
+        return withFounders(new Founders(restoring, founders.complete));
     }
 
-    public BootstrapState allFoundersSeen() {
-        return know(new Founders(founders.restoring, true));
+    public BootstrapState withAllPartnersSeen() {
+        return withFounders(new Founders(founders.restoring, true));
     }
 
-    private BootstrapState know(Founders known) {
+    private BootstrapState withFounders(Founders known) {
         return new BootstrapState(phase, idleClaim, known);
     }
 

@@ -59,14 +59,14 @@ public record ClusterState(
                         || (lastHealthy != null
                                 && !view.isLeaderless()
                                 && view.status().optime().isAfter(lastHealthy.status().optime()));
-        ClusterRecord own = kept(record, seen, view).seeing(view, published);
+        ClusterRecord own = applicablePart(record, seen, view).updatedFrom(view, published);
         ClusterRecord known =
-                learned == null ? own : kept(learned, seen, view).seeing(view, published);
+                learned == null ? own : applicablePart(learned, seen, view).updatedFrom(view, published);
         Long asked = askedNanos;
         if (seen.outcome(Rule.ASK_RECORDS) instanceof Outcome.OfRecords answers) {
             asked = seen.now();
             for (ClusterRecord other : answers.records().values()) {
-                known = known.learning(other);
+                known = known.mergedWith(other);
             }
         }
         Heartbeat next = Heartbeat.next(heartbeat, seen, view);
@@ -78,7 +78,7 @@ public record ClusterState(
                 known.equals(own) ? null : known,
                 next,
                 leaderProbe,
-                published || renewed || isWithLeader(seen, view)
+                published || renewed || leadsOrStreamsFromLeader(seen, view)
                         ? Long.valueOf(seen.now())
                         : leaderSeenNanos,
                 asked);
@@ -87,7 +87,7 @@ public record ClusterState(
     /// Returns the part of a cluster record that still applies. If `/initialize` is missing, a bootstrap or a manually
     /// promoted server starts a new cluster, and the record is dropped. The new cluster may have the same system
     /// identifier in both cases.
-    private ClusterRecord kept(ClusterRecord whole, Observed seen, ClusterView view) {
+    private ClusterRecord applicablePart(ClusterRecord whole, Observed seen, ClusterView view) {
         // Only this member's own record shows that its address has changed, because other members may still know an
         // earlier address.
         ClusterRecord here =
@@ -105,10 +105,10 @@ public record ClusterState(
         boolean newCluster = postgres instanceof LocalPostgres.NoData || (primary && promoted);
         ClusterRecord kept = newCluster ? ClusterRecord.NONE : here;
         SystemId data = postgres.systemId();
-        return data == null ? kept : kept.about(data);
+        return data == null ? kept : kept.forSystemId(data);
     }
 
-    private static boolean isWithLeader(Observed seen, ClusterView view) {
+    private static boolean leadsOrStreamsFromLeader(Observed seen, ClusterView view) {
         return switch (seen.postgres()) {
             case LocalPostgres.Primary _ -> seen.lease() != null;
             case LocalPostgres.Standby standby ->
@@ -119,13 +119,13 @@ public record ClusterState(
         };
     }
 
-    public ClusterState probed(LeaderProbe probe) {
+    public ClusterState withLeaderProbe(LeaderProbe probe) {
         return new ClusterState(
                 lastHealthy, record, learned, heartbeat, probe, leaderSeenNanos, askedNanos);
     }
 
     /// Records that a member has just responded as the primary.
-    public ClusterState seesLeader(Observed seen) {
+    public ClusterState withLeaderSeen(Observed seen) {
         return new ClusterState(
                 lastHealthy, record, learned, heartbeat, leaderProbe, seen.now(), askedNanos);
     }
@@ -133,11 +133,11 @@ public record ClusterState(
     /// Whether a request to this peer timed out just before its leader key expired, so that the election need not query
     /// it again. A peer that responded, even without a WAL position, is queried again: it may be a standby by now, and
     /// the request is quick.
-    public boolean foundUnreachable(Observed seen, MemberName peer) {
+    public boolean timedOutBeforeLeaseExpiry(Observed seen, MemberName peer) {
         LeaderProbe probe = leaderProbe;
         Heartbeat last = heartbeat;
         return probe != null
-                && wasLost(seen, peer)
+                && wasUnreachableLeader(seen, peer)
                 && probe.timedOut(seen)
                 && !seen.hasElapsed(probe.endedNanos(), LeaderProbe.VALID)
                 && last != null
@@ -156,7 +156,7 @@ public record ClusterState(
     }
 
     /// Whether this peer was recently found unreachable while it was the leader, and has no member key.
-    public boolean wasLost(Observed seen, MemberName peer) {
+    public boolean wasUnreachableLeader(Observed seen, MemberName peer) {
         LeaderProbe probe = leaderProbe;
         return probe != null
                 && probe.unreachable()

@@ -31,40 +31,40 @@ public record ElectionState(
     public static final ElectionState NONE =
             new ElectionState(null, null, null, null, 0, null, null);
 
-    public boolean staysOutAt(long now) {
+    public boolean isBackingOffAt(long now) {
         return now < noRaceUntilNanos;
     }
 
     public ElectionState beginCycle(Observed seen) {
         ElectionState next = this;
         if (seen.postgres() instanceof LocalPostgres.Primary) {
-            next = next.positionIsFinal(null);
+            next = next.withFinalPositionFor(null);
         }
         if (!seen.viewOrEmpty().isLeaderless()) {
-            next = next.racesSince(null);
+            next = next.withRaceStart(null);
         }
-        return seen.lease() == null ? next.winsAfter(null) : next;
+        return seen.lease() == null ? next.withWonAfter(null) : next;
     }
 
     public ElectionState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
         return task instanceof PostgresTask.Promote
                         && result instanceof TaskResult.Failed(_, boolean retry)
                         && !retry
-                ? staysOut(seen, true)
+                ? withBackoff(seen, true)
                 : this;
     }
 
-    public ElectionState racesSince(@Nullable Long nanos) {
+    public ElectionState withRaceStart(@Nullable Long nanos) {
         return new ElectionState(
                 nanos, generation, wonRequest, wonAfter, noRaceUntilNanos, gaveWayNanos, abandoned);
     }
 
-    public ElectionState positionIsFinal(@Nullable String after) {
+    public ElectionState withFinalPositionFor(@Nullable String after) {
         return new ElectionState(
                 sinceNanos, after, wonRequest, wonAfter, noRaceUntilNanos, gaveWayNanos, abandoned);
     }
 
-    public ElectionState winsUnder(@Nullable Revision request) {
+    public ElectionState withWonRequest(@Nullable Revision request) {
         return new ElectionState(
                 sinceNanos,
                 generation,
@@ -75,7 +75,7 @@ public record ElectionState(
                 abandoned);
     }
 
-    public ElectionState winsAfter(@Nullable LeaderTraces traces) {
+    public ElectionState withWonAfter(@Nullable LeaderTraces traces) {
         return new ElectionState(
                 sinceNanos,
                 generation,
@@ -87,25 +87,25 @@ public record ElectionState(
     }
 
     /// Whether the DCS shows that another member has led since the race was decided.
-    public boolean isOvertaken(ClusterView view) {
+    public boolean hasAnotherMemberLed(ClusterView view) {
         return wonAfter != null && !wonAfter.equals(LeaderTraces.of(view));
     }
 
-    public ElectionState abandons(@Nullable AbandonedWal wal) {
+    public ElectionState withAbandonedWal(@Nullable AbandonedWal wal) {
         return new ElectionState(
                 sinceNanos, generation, wonRequest, wonAfter, noRaceUntilNanos, gaveWayNanos, wal);
     }
 
     /// Starts or cancels the period of one ttl during which this member skips the leader race.
-    public ElectionState staysOut(Observed seen, boolean out) {
+    public ElectionState withBackoff(Observed seen, boolean out) {
         long until = out ? seen.now() + seen.ttl().toNanos() : 0;
         return new ElectionState(
                 sinceNanos, generation, wonRequest, wonAfter, until, gaveWayNanos, abandoned);
     }
 
-    public ElectionState givesWay(Observed seen) {
+    public ElectionState afterStalledPromotion(Observed seen) {
         return new ElectionState(
                         sinceNanos, generation, wonRequest, wonAfter, 0, seen.now(), abandoned)
-                .staysOut(seen, true);
+                .withBackoff(seen, true);
     }
 }

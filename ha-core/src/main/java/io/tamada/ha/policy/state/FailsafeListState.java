@@ -21,23 +21,23 @@ public record FailsafeListState(
         if (seen.lease() == null) {
             return NONE;
         }
-        return seen.applied(Rule.PUBLISH_FAILSAFE) ? new FailsafeListState(true, null, null) : this;
+        return seen.wasApplied(Rule.PUBLISH_FAILSAFE) ? new FailsafeListState(true, null, null) : this;
     }
 
     /// Records a list before it is written, because it may take effect from the moment it is sent. It cannot be
     /// recorded when the result arrives: after a timeout there is no DCS state from which the list could be computed
     /// again.
-    public FailsafeListState sends(FailsafeList list) {
+    public FailsafeListState withSentList(FailsafeList list) {
         FailsafeList doubt = listInDoubt == null ? list : listInDoubt.or(list);
         return new FailsafeListState(listIsOurs, doubt, listWhenAsked);
     }
 
-    public FailsafeListState asksUnder(@Nullable Revision list) {
+    public FailsafeListState withRevisionAtRequest(@Nullable Revision list) {
         return new FailsafeListState(listIsOurs, listInDoubt, list);
     }
 
     /// Records that the leader must write the list again before it relies on it.
-    public FailsafeListState disowns() {
+    public FailsafeListState withRewriteRequired() {
         return new FailsafeListState(false, listInDoubt, listWhenAsked);
     }
 }

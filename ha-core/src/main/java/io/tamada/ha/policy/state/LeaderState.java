@@ -57,27 +57,27 @@ public record LeaderState(
     }
 
     /// @param before the `/sync` key to restore if the promotion is cancelled; null if it must no longer be restored
-    public LeaderState replacesSyncKey(@Nullable SyncState before) {
+    public LeaderState withSyncKeyToRestore(@Nullable SyncState before) {
         return new LeaderState(failedPromotions, before, isStandbyLeader, slotsSeen, unusedNumber);
     }
 
-    public LeaderState reserves(UnusedNumber number) {
+    public LeaderState withUnusedNumber(UnusedNumber number) {
         return new LeaderState(
                 failedPromotions, syncBeforeClaim, isStandbyLeader, slotsSeen, number);
     }
 
-    public LeaderState followsSource(boolean done) {
+    public LeaderState withStandbyLeader(boolean done) {
         return new LeaderState(failedPromotions, syncBeforeClaim, done, slotsSeen, unusedNumber);
     }
 
     /// Ends the retention of an absent member's slot. This takes effect when `/status` is next published.
-    public LeaderState expires(Observed seen, String slot) {
+    public LeaderState withSlotExpired(Observed seen, String slot) {
         Map<String, Long> slots = new HashMap<>(slotsSeen);
         slots.put(slot, seen.now() - seen.settings().memberSlotsTtl().toNanos() - 1);
-        return retains(slots);
+        return withSlotsSeen(slots);
     }
 
-    public LeaderState retains(Map<String, Long> slots) {
+    public LeaderState withSlotsSeen(Map<String, Long> slots) {
         return new LeaderState(
                 failedPromotions, syncBeforeClaim, isStandbyLeader, slots, unusedNumber);
     }

@@ -28,7 +28,7 @@ public record LeaseState(
 
     public static final LeaseState NONE = new LeaseState(null, null, 0, 0, 0);
 
-    public boolean isDoubted() {
+    public boolean needsVerification() {
         return doubtedNanos != null;
     }
 
@@ -37,25 +37,25 @@ public record LeaseState(
     /// the DCS is reachable again but has granted no new lease, because the DCS may fail again first.
     public LeaseState beginCycle(Observed seen) {
         if (!seen.isWritable()) {
-            return primaryIsGone();
+            return afterPrimaryStopped();
         }
         HeldLease lease = seen.lease();
         boolean ended =
                 seen.store() instanceof StoreAnswer.Seen(ClusterView view)
-                        && (seen.anotherLeads(view)
-                                || (lease != null && lease.edgeNanos() - consentUntilNanos >= 0));
-        return ended || seen.leaseRefused() ? lasts(0, graceUntilNanos) : this;
+                        && (seen.anotherMemberLeads(view)
+                                || (lease != null && lease.expiryNanos() - consentUntilNanos >= 0));
+        return ended || seen.leaseRefused() ? withExpiryTimes(0, graceUntilNanos) : this;
     }
 
     /// @param stays false if this member is stepping down
     public LeaseState update(Observed seen, ClusterView view, boolean stays) {
-        LeaseState next = lasts(consentUntilNanos, grace(seen, view, stays));
-        if (seen.anotherLeads(view)) {
-            return next.verified(null, null);
+        LeaseState next = withExpiryTimes(consentUntilNanos, grace(seen, view, stays));
+        if (seen.anotherMemberLeads(view)) {
+            return next.withVerification(null, null);
         }
         boolean stillLeads =
                 seen.postgres() instanceof LocalPostgres.Primary && trustedNanos != null;
-        return !isDoubted() && (seen.lease() != null || stillLeads) ? next.trust(seen) : next;
+        return !needsVerification() && (seen.lease() != null || stillLeads) ? next.markVerified(seen) : next;
     }
 
     /// Returns until when this primary may keep running if its key disappears; 0 for never.
@@ -65,17 +65,17 @@ public record LeaseState(
 
         if (lease != null && view.leader().isHeldBy(seen.name())) {
             until =
-                    Heartbeat.isPublished(seen) && allOthersWait(seen, view) && stays
-                            ? lease.edgeNanos()
+                    Heartbeat.isPublished(seen) && allOthersWaitForExpiry(seen, view) && stays
+                            ? lease.expiryNanos()
                             : 0;
-        } else if (lease == null && (seen.anotherLeads(view) || !stays)) {
+        } else if (lease == null && (seen.anotherMemberLeads(view) || !stays)) {
             until = 0;
         }
         return seen.postgres().mayAcceptWrites() && until - seen.now() > 0 ? until : 0;
     }
 
     /// Patroni and earlier releases acquire a free key immediately.
-    private static boolean allOthersWait(Observed seen, ClusterView view) {
+    private static boolean allOthersWaitForExpiry(Observed seen, ClusterView view) {
         return Stream.concat(
                         view.members().keySet().stream(),
                         view.failsafe().value().members().keySet().stream())
@@ -87,43 +87,43 @@ public record LeaseState(
     /// Records that this member is about to acquire the leader key without an election. The lease must be verified
     /// unless the server has accepted writes without interruption. Otherwise the key may come from a request that timed
     /// out, and that the DCS applied after another member had been the leader.
-    public LeaseState takes(Observed seen) {
+    public LeaseState beforeAcquireWithoutElection(Observed seen) {
         return !seen.postgres().mayAcceptWrites()
                         || trustedNanos == null
                         || seen.hasElapsed(trustedNanos, seen.ttl())
-                ? verified(null, seen.now())
+                ? withVerification(null, seen.now())
                 : this;
     }
 
     /// Records that the lease has been won in an election or verified against the other members.
-    public LeaseState trust(Observed seen) {
-        return verified(seen.now(), null);
+    public LeaseState markVerified(Observed seen) {
+        return withVerification(seen.now(), null);
     }
 
-    public LeaseState asks(Observed seen) {
+    public LeaseState withConsentRequested(Observed seen) {
         long now = seen.now();
         return new LeaseState(trustedNanos, doubtedNanos, consentUntilNanos, now, graceUntilNanos);
     }
 
-    public LeaseState consented(Observed seen, Duration duration) {
-        return lasts(askedNanos + duration.minus(seen.watchdogMargin()).toNanos(), graceUntilNanos);
+    public LeaseState withConsentGranted(Observed seen, Duration duration) {
+        return withExpiryTimes(askedNanos + duration.minus(seen.watchdogMargin()).toNanos(), graceUntilNanos);
     }
 
-    public LeaseState releases() {
-        return lasts(consentUntilNanos, 0);
+    public LeaseState afterRelease() {
+        return withExpiryTimes(consentUntilNanos, 0);
     }
 
     /// Clears failsafe consent and the grace period, because the primary to which they applied is no longer running.
     /// Their expiry times would otherwise keep shortening the timeouts of this member's requests.
-    public LeaseState primaryIsGone() {
-        return lasts(0, 0);
+    public LeaseState afterPrimaryStopped() {
+        return withExpiryTimes(0, 0);
     }
 
-    private LeaseState verified(@Nullable Long trusted, @Nullable Long doubted) {
+    private LeaseState withVerification(@Nullable Long trusted, @Nullable Long doubted) {
         return new LeaseState(trusted, doubted, consentUntilNanos, askedNanos, graceUntilNanos);
     }
 
-    private LeaseState lasts(long consent, long grace) {
+    private LeaseState withExpiryTimes(long consent, long grace) {
         return new LeaseState(trustedNanos, doubtedNanos, consent, askedNanos, grace);
     }
 }

@@ -16,7 +16,7 @@ public record RepairAttempts(PostgresTask task, int count, String problem, long 
     private static final long PAUSE_MAX_SECONDS = 30;
 
     /// After this long without a failure, the count starts again.
-    private static final Duration FORGOTTEN = Duration.ofMinutes(10);
+    private static final Duration RESET_AFTER = Duration.ofMinutes(10);
 
     /// @return null if no repair is failing
     static @Nullable RepairAttempts after(
@@ -30,14 +30,14 @@ public record RepairAttempts(PostgresTask task, int count, String problem, long 
         int earlier =
                 before != null
                                 && before.task.equals(task)
-                                && !seen.hasElapsed(before.lastNanos, FORGOTTEN)
+                                && !seen.hasElapsed(before.lastNanos, RESET_AFTER)
                         ? before.count
                         : 0;
         return new RepairAttempts(task, earlier + 1, problem, seen.now());
     }
 
     /// Returns how long this task must still wait; zero if it may begin.
-    public Duration pauseLeft(Observed seen, PostgresTask next) {
+    public Duration remainingDelay(Observed seen, PostgresTask next) {
         long seconds = Math.min(PAUSE_MAX_SECONDS, 1L << Math.min(count, 8));
         Duration left = Duration.ofSeconds(seconds).minusNanos(seen.now() - lastNanos);
         return next.equals(task) && left.isPositive() ? left : Duration.ZERO;

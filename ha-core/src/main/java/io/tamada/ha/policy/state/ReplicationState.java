@@ -19,10 +19,10 @@ public record ReplicationState(
                 sync,
                 nextSenders,
                 seen.postgres() instanceof LocalPostgres.Primary ? stalls : Stalls.NONE,
-                streams.seeing(seen));
+                streams.afterObservation(seen));
     }
 
-    public ReplicationState confirmed(SyncMemory sync) {
+    public ReplicationState withSyncMemory(SyncMemory sync) {
         return new ReplicationState(sync, senders, stalls, streams);
     }
 

@@ -54,14 +54,14 @@ public record RequestState(
     public record Mark(Lsn position, long atNanos) {}
 
     public RequestState update(Observed seen, ClusterView view) {
-        RequestState next = claims(restartTurn == null ? null : restartTurn.next(seen));
+        RequestState next = withRestartTurn(restartTurn == null ? null : restartTurn.next(seen));
         Revision request = view.failover() == null ? null : view.failover().revision();
         return pending != null && pending.request.equals(request)
                 ? next
-                : next.pends(request == null ? null : new Pending(request, seen.now(), null, null));
+                : next.withPending(request == null ? null : new Pending(request, seen.now(), null, null));
     }
 
-    public RequestState pends(@Nullable Pending pending) {
+    public RequestState withPending(@Nullable Pending pending) {
         return new RequestState(
                 scheduledRestart, syncDutyReleasedAtNanos, abandonedStop, pending, restartTurn);
     }
@@ -79,27 +79,27 @@ public record RequestState(
                 restart, syncDutyReleasedAtNanos, abandonedStop, pending, restartTurn);
     }
 
-    public RequestState releasesSyncDuty(Observed seen, boolean releases) {
-        Long since = seen.since(syncDutyReleasedAtNanos, releases);
+    public RequestState withSyncRemovalRequested(Observed seen, boolean releases) {
+        Long since = seen.holdsSince(syncDutyReleasedAtNanos, releases);
         return new RequestState(scheduledRestart, since, abandonedStop, pending, restartTurn);
     }
 
-    public RequestState claims(@Nullable RestartTurn turn) {
+    public RequestState withRestartTurn(@Nullable RestartTurn turn) {
         return new RequestState(
                 scheduledRestart, syncDutyReleasedAtNanos, abandonedStop, pending, turn);
     }
 
-    public RequestState stopAbandoned(@Nullable String why) {
+    public RequestState withAbandonedStop(@Nullable String why) {
         return new RequestState(
                 scheduledRestart, syncDutyReleasedAtNanos, why, pending, restartTurn);
     }
 
     public RequestState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
         if (StartState.isStart(task)) {
-            return releasesSyncDuty(seen, false);
+            return withSyncRemovalRequested(seen, false);
         }
         return task instanceof PostgresTask.Stop
-                ? stopAbandoned(
+                ? withAbandonedStop(
                         result instanceof TaskResult.Failed f && !f.retry() ? f.problem() : null)
                 : this;
     }

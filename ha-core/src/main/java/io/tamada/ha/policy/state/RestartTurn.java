@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 public record RestartTurn(long atNanos, boolean used) {
 
     /// How long a claim lasts if the restart is no longer wanted.
-    private static final Duration UNUSED = Duration.ofSeconds(5);
+    private static final Duration UNUSED_TIMEOUT = Duration.ofSeconds(5);
 
     /// How long a claim lasts after the restart has begun. A standby that does not come back must not block the others
     /// forever.
-    private static final Duration USED = Duration.ofMinutes(5);
+    private static final Duration USED_TIMEOUT = Duration.ofMinutes(5);
 
     /// Returns the claim for the next decision; null if it has ended.
     @Nullable RestartTurn next(Observed seen) {
@@ -33,7 +33,7 @@ public record RestartTurn(long atNanos, boolean used) {
                 used
                         && seen.postgres() instanceof LocalPostgres.Standby standby
                         && standby.isStreaming();
-        return back || seen.lease() != null || seen.hasElapsed(atNanos, used ? USED : UNUSED)
+        return back || seen.lease() != null || seen.hasElapsed(atNanos, used ? USED_TIMEOUT : UNUSED_TIMEOUT)
                 ? null
                 : this;
     }

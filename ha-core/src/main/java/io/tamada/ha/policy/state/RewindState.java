@@ -34,13 +34,13 @@ public sealed interface RewindState {
     }
 
     /// Whether the data still needs a comparison or a repair, which includes the case of a failed rewind.
-    default boolean isOpen() {
+    default boolean isUnresolved() {
         return isPending() || this instanceof Failed;
     }
 
     /// Whether the data has diverged and cannot be rewound, for example because it has the cluster's timeline number
     /// from another promotion. A comparison of timeline numbers and positions cannot detect that case.
-    default boolean isForGood() {
+    default boolean isUnrewindable() {
         return this instanceof Needed(_, boolean rewindable) && !rewindable;
     }
 
@@ -56,12 +56,12 @@ public sealed interface RewindState {
     }
 
     /// Returns the state that requires a comparison, for data that may have WAL that the next leader lacks.
-    default RewindState suspect() {
+    default RewindState requireComparison() {
         return new Check();
     }
 
     /// Returns the state that requires no comparison, for data that is new or belongs to the next leader.
-    default RewindState trust() {
+    default RewindState clearSuspicion() {
         return new Unsuspected();
     }
 
@@ -69,18 +69,18 @@ public sealed interface RewindState {
     /// may have replaced the data.
     default RewindState beginCycle(Observed seen, boolean wasPaused) {
         boolean streams = seen.postgres() instanceof LocalPostgres.Standby s && s.isStreaming();
-        return (streams && wasExecuted()) || (wasPaused && !seen.paused()) ? trust() : this;
+        return (streams && wasExecuted()) || (wasPaused && !seen.paused()) ? clearSuspicion() : this;
     }
 
     /// Requires a new comparison of diverged data when the cluster's timeline changes, because the new primary may
     /// continue the history that the previous one had abandoned.
     default RewindState update(ClusterView view, @Nullable ClusterView before) {
         return divergence() != null
-                        && !isForGood()
+                        && !isUnrewindable()
                         && before != null
                         && view.timeline() > before.timeline()
                         && !view.isLeaderless()
-                ? suspect()
+                ? requireComparison()
                 : this;
     }
 
@@ -93,10 +93,10 @@ public sealed interface RewindState {
                         && this instanceof Needed(_, boolean rewindable)
                         && rewindable;
         if (started || task instanceof PostgresTask.CrashRecovery) {
-            return suspect();
+            return requireComparison();
         }
         if (StartState.isCopy(task) && !keptData(seen, result)) {
-            return trust();
+            return clearSuspicion();
         }
         if (!(task instanceof PostgresTask.Rewind)) {
             return this;

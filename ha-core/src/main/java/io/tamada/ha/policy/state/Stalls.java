@@ -66,7 +66,7 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
     /// Returns the state after this observation.
     ///
     /// @param rows the eligible standbys
-    public Update seeing(Observed seen, Lsn primary, List<StandbyRow> rows) {
+    public Update afterObservation(Observed seen, Lsn primary, List<StandbyRow> rows) {
         Duration timeout = seen.settings().synchronousStandbyTimeout();
         if (timeout.isZero()) {
             return new Update(NONE, List.of());
@@ -74,17 +74,17 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
         long now = seen.now();
         List<MemberName> givenUp = new ArrayList<>();
         Map<MemberName, Stall> waiting = new HashMap<>();
-        Map<MemberName, Stall> last = new HashMap<>(replaced);
-        last.values()
+        Map<MemberName, Stall> stillReplaced = new HashMap<>(replaced);
+        stillReplaced.values()
                 .removeIf(stall ->
                         seen.hasElapsed(stall.sinceNanos, HOLD_DOWN)
                                 || primary.isBefore(stall.needed));
         for (StandbyRow row : rows) {
             if (standing(row) == Standing.STALLED) {
-                last.computeIfPresent(
+                stillReplaced.computeIfPresent(
                         row.name(), (_, stall) -> new Stall(row.position(), stall.needed, now));
             } else if (row.isSynchronous()) {
-                last.remove(row.name());
+                stillReplaced.remove(row.name());
             }
         }
         // During a replacement commits wait for both standbys, and either may be the one that
@@ -118,11 +118,11 @@ public record Stalls(Map<MemberName, Stall> waits, Map<MemberName, Stall> replac
                 Stream.concat(Stream.of(row), spares.stream())
                         .filter(behind -> behind.position().isBefore(stall.needed))
                         .forEach(behind ->
-                                last.put(
+                                stillReplaced.put(
                                         behind.name(),
                                         new Stall(behind.position(), stall.needed, now)));
             }
         }
-        return new Update(new Stalls(Map.copyOf(waiting), Map.copyOf(last)), givenUp);
+        return new Update(new Stalls(Map.copyOf(waiting), Map.copyOf(stillReplaced)), givenUp);
     }
 }

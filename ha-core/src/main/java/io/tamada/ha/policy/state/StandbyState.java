@@ -58,17 +58,17 @@ public record StandbyState(
                 failedRepair);
     }
 
-    public StandbyState repairs(StreamMemory stream) {
+    public StandbyState withStream(StreamMemory stream) {
         return new StandbyState(
                 stream, wal, slotCopy, clonedForWalNanos, catchUpTo, supply, failedRepair);
     }
 
-    public StandbyState copiesSlots(SlotCopy attempt) {
+    public StandbyState withSlotCopy(SlotCopy attempt) {
         return new StandbyState(
                 stream, wal, attempt, clonedForWalNanos, catchUpTo, supply, failedRepair);
     }
 
-    public StandbyState clonesForWal(@Nullable Long atNanos) {
+    public StandbyState withClonedForWal(@Nullable Long atNanos) {
         return new StandbyState(stream, wal, slotCopy, atNanos, catchUpTo, supply, failedRepair);
     }
 

@@ -20,7 +20,7 @@ public record StartAttempts(int count, long lastNanos, @Nullable Revision config
     private static final long DELAY_FIRST_SECONDS = 4;
     private static final long DELAY_MAX_SECONDS = 30;
 
-    static StartAttempts oneMore(Observed seen, @Nullable StartAttempts before) {
+    static StartAttempts incremented(Observed seen, @Nullable StartAttempts before) {
         return new StartAttempts(
                 before == null ? 1 : before.count + 1, seen.now(), configuration(seen));
     }
@@ -31,7 +31,7 @@ public record StartAttempts(int count, long lastNanos, @Nullable Revision config
     }
 
     /// Whether the server has stayed up, or a new configuration may have removed the cause.
-    boolean areOver(Observed seen) {
+    boolean shouldReset(Observed seen) {
         Revision now = configuration(seen);
         return (now != null && !now.equals(configuration))
                 || (seen.postgres().running() != null

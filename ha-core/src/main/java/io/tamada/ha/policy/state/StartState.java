@@ -36,7 +36,7 @@ public record StartState(
                             ? new StartState(false, null, false, timeout, owed, attempts)
                             : NONE;
         }
-        return next.count(attempts == null || attempts.areOver(seen) ? null : attempts);
+        return next.withAttempts(attempts == null || attempts.shouldReset(seen) ? null : attempts);
     }
 
     public StartState taskEnded(Observed seen, PostgresTask task, TaskResult result) {
@@ -48,32 +48,32 @@ public record StartState(
                     new StartState(
                             !ok, failedNanos, crashRecoveryTried, timeout, stillOwed, attempts);
         } else if (ok && (isCopy(task) || task instanceof PostgresTask.Rewind)) {
-            next = owe();
+            next = withStartRequired();
         }
         if (task instanceof PostgresTask.StartPrimary
                 || task instanceof PostgresTask.StartStandby) {
             // A start that a host fault prevented is not counted as a crash.
             return !ok && seen.hostFault() != null
                     ? next
-                    : next.count(StartAttempts.oneMore(seen, attempts));
+                    : next.withAttempts(StartAttempts.incremented(seen, attempts));
         }
         // After a deliberate stop or a change of the data, the count starts again.
         return ok
                         && !(task instanceof PostgresTask.CrashRecovery
                                 || task instanceof PostgresTask.Promote)
-                ? next.count(null)
+                ? next.withAttempts(null)
                 : next;
     }
 
-    private StartState count(@Nullable StartAttempts attempts) {
+    private StartState withAttempts(@Nullable StartAttempts attempts) {
         return new StartState(recovering, failedNanos, crashRecoveryTried, timeout, owed, attempts);
     }
 
-    public StartState owe() {
+    public StartState withStartRequired() {
         return new StartState(recovering, failedNanos, crashRecoveryTried, timeout, true, attempts);
     }
 
-    public StartState requested(@Nullable Duration timeout) {
+    public StartState withRequestedTimeout(@Nullable Duration timeout) {
         return new StartState(recovering, failedNanos, crashRecoveryTried, timeout, owed, attempts);
     }
 
@@ -83,7 +83,7 @@ public record StartState(
         return new StartState(false, failed, crashRecoveryTried, timeout, owed, attempts);
     }
 
-    public StartState skipsCrashRecovery(boolean skips) {
+    public StartState withCrashRecoverySkipped(boolean skips) {
         return new StartState(recovering, failedNanos, skips, timeout, owed, attempts);
     }
 

@@ -44,7 +44,7 @@ public record SteppingDown(
                 sinceNanos,
                 releasedAtNanos,
                 maxGap,
-                seen.since(stoppedAtNanos, true));
+                seen.holdsSince(stoppedAtNanos, true));
     }
 
     public static SteppingDown begins(

@@ -43,7 +43,7 @@ public record StreamMemory(
 
     /// Returns the effective tags, which omit `replicatefrom` while that member is bypassed. The leader uses them to
     /// decide whether it must keep a slot for this member.
-    public Tags inForce(Tags configured) {
+    public Tags effectiveTags(Tags configured) {
         if (bypassUntilNanos == null) {
             return configured;
         }
@@ -56,21 +56,21 @@ public record StreamMemory(
         return new StreamMemory(position, starvedSince, repairedNanos, bypassUntilNanos, next);
     }
 
-    public StreamMemory repaired(long now) {
+    public StreamMemory withRepairAttempt(long now) {
         return new StreamMemory(position, starvedSinceNanos, now, bypassUntilNanos, respite);
     }
 
-    public StreamMemory bypassing(@Nullable Long until) {
+    public StreamMemory withBypassUntil(@Nullable Long until) {
         return new StreamMemory(position, starvedSinceNanos, repairedNanos, until, respite);
     }
 
     StreamMemory next(Observed seen) {
 
         if (!(seen.postgres() instanceof LocalPostgres.Standby standby)) {
-            return NONE.bypassing(bypassUntilNanos);
+            return NONE.withBypassUntil(bypassUntilNanos);
         }
-        boolean still = standby.position().equals(position);
-        boolean starved = still && expectsWal(seen, standby);
+        boolean positionUnchanged = standby.position().equals(position);
+        boolean starved = positionUnchanged && expectsWal(seen, standby);
         Long starvedSince = starvedSinceNanos;
 
         if (starved && starvedSince != null) {
@@ -79,7 +79,7 @@ public record StreamMemory(
         if (starved && respite != null && !standby.isStreaming()) {
             return with(respite.starvedSinceNanos(), null);
         }
-        if (still && !starved && standby.isStreaming()) {
+        if (positionUnchanged && !starved && standby.isStreaming()) {
             if (starvedSince != null) {
                 return with(null, new Respite(starvedSince, seen.now()));
             }
@@ -87,7 +87,7 @@ public record StreamMemory(
                 return this;
             }
         }
-        Long since = seen.since(null, starved);
+        Long since = seen.holdsSince(null, starved);
         return new StreamMemory(standby.position(), since, seen.now(), bypassUntilNanos, null);
     }
 
@@ -98,10 +98,10 @@ public record StreamMemory(
                 switch (standby.upstream()) {
                     case Upstream.Member _ -> !leads;
                     case Upstream.Remote(StandbyCluster remote) -> remote.host() != null;
-                    case null, default -> seen.anotherLeads(view);
+                    case null, default -> seen.anotherMemberLeads(view);
                 };
         boolean behind =
-                seen.anotherLeads(view) && view.status().optime().isAfter(standby.position());
+                seen.anotherMemberLeads(view) && view.status().optime().isAfter(standby.position());
         return hasSource
                 && !seen.me().tags().noStream()
                 && !seen.health().replayDelayed()

@@ -48,7 +48,7 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
     }
 
     /// Returns the state after this observation.
-    Streams seeing(Observed seen) {
+    Streams afterObservation(Observed seen) {
         if (!(seen.postgres() instanceof LocalPostgres.Primary p)
                 || !seen.settings().replication().isSynchronous()) {
             return seen.postgres() instanceof LocalPostgres.Unresponsive ? this : NONE;
@@ -70,7 +70,7 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
                                 lastConfirmed(p, member, last),
                                 null,
                                 false,
-                                seen.since(last.endedNanos, true)));
+                                seen.holdsSince(last.endedNanos, true)));
             }
         }
         for (WalSender sender : p.server().senders()) {
@@ -101,7 +101,7 @@ public record Streams(@Nullable Instant serverStart, long sinceNanos, Map<String
 
     private static Stream open(Observed seen, @Nullable Stream last, Lsn confirmed, Lsn end) {
         Stream same = last != null && last.confirmed.equals(confirmed) ? last : null;
-        Long behind = seen.since(same == null ? null : same.behindNanos, confirmed.isBefore(end));
+        Long behind = seen.holdsSince(same == null ? null : same.behindNanos, confirmed.isBefore(end));
         // Only the first decision of a cycle has a fresh probe. Later decisions may be made seconds later from the same
         // probe.
         boolean probed = seen.evidence().equals(Evidence.NONE);

@@ -85,9 +85,9 @@ public record UpgradeState(
                         : new UpgradeState(
                                 now, seen.now(), null, Map.of(), Activity.NONE, suspended);
         Long unled =
-                seen.since(
+                seen.holdsSince(
                         s.unledSinceNanos,
-                        record != null && view != null && isUnled(record, view, seen.name()));
+                        record != null && view != null && noOtherMemberCanWrite(record, view, seen.name()));
         UpgradeState next =
                 new UpgradeState(
                         now,
@@ -110,7 +110,7 @@ public record UpgradeState(
 
     /// Whether no other member holds the lease or can obtain failsafe consent. Members refuse consent during a
     /// takeover.
-    private static boolean isUnled(UpgradeRecord record, ClusterView view, MemberName me) {
+    private static boolean noOtherMemberCanWrite(UpgradeRecord record, ClusterView view, MemberName me) {
         FailsafeList list = view.failsafe().value();
         long refusing =
                 list.members().keySet().stream()
@@ -132,7 +132,7 @@ public record UpgradeState(
                 phase, sinceNanos, unledSinceNanos, Map.copyOf(all), activity, suspended);
     }
 
-    public UpgradeState does(Observed seen, Activity.Kind kind, String text) {
+    public UpgradeState withActivity(Observed seen, Activity.Kind kind, String text) {
         Activity now =
                 new Activity(kind, text, kind == activity.kind ? activity.sinceNanos : seen.now());
         return new UpgradeState(phase, sinceNanos, unledSinceNanos, attempts, now, suspended);

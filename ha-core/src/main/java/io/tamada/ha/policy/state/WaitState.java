@@ -31,18 +31,18 @@ public record WaitState(
                         && seen.task() instanceof TaskView.Idle;
         return new WaitState(
                 progress ? null : waiting,
-                seen.since(stopping, stops),
+                seen.holdsSince(stopping, stops),
                 unsettled,
-                seen.since(nameTaken, isNameTaken),
-                seen.since(awaited, isAwaited));
+                seen.holdsSince(nameTaken, isNameTaken),
+                seen.holdsSince(awaited, isAwaited));
     }
 
     public WaitState waits(Observed seen, boolean holds) {
-        return new WaitState(seen.since(waiting, holds), stopping, unsettled, nameTaken, awaited);
+        return new WaitState(seen.holdsSince(waiting, holds), stopping, unsettled, nameTaken, awaited);
     }
 
-    public WaitState settles(Observed seen, boolean settled) {
+    public WaitState withSettled(Observed seen, boolean settled) {
         return new WaitState(
-                waiting, stopping, seen.since(unsettled, !settled), nameTaken, awaited);
+                waiting, stopping, seen.holdsSince(unsettled, !settled), nameTaken, awaited);
     }
 }

@@ -19,7 +19,7 @@ public interface RecordStorage extends AutoCloseable {
                 }
 
                 @Override
-                public void keep(StoredRecords records) {}
+                public void save(StoredRecords records) {}
             };
 
     /// Returns the records that an earlier run of the agent has stored. Called once, before the first HA cycle.
@@ -27,7 +27,7 @@ public interface RecordStorage extends AutoCloseable {
 
     /// Stores the records. Called after every decision. Returns immediately and never fails, because a full or hung
     /// disk must not stop a primary.
-    void keep(StoredRecords records);
+    void save(StoredRecords records);
 
     /// Starts writing in the background.
     ///
@@ -46,7 +46,7 @@ public interface RecordStorage extends AutoCloseable {
     /// Starts saving the dynamic configuration in the background.
     ///
     /// @param config returns null while there is nothing to save
-    default void keepConfig(Supplier<@Nullable ConfigDocument> config) {}
+    default void startSavingConfig(Supplier<@Nullable ConfigDocument> config) {}
 
     /// Reports that the configuration may have changed. Returns immediately.
     default void configChanged() {}

@@ -10,7 +10,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.policy.questions.election.Ballot;
-import io.tamada.ha.policy.questions.election.Race;
+import io.tamada.ha.policy.questions.election.ElectionConditions;
 import io.tamada.io.file.Sizes;
 import io.tamada.operations.health.HealthFacts;
 import io.tamada.operations.plan.Candidate;
@@ -40,11 +40,11 @@ public final class Candidates {
         this.facts = facts;
         Eligibility election = facts.eligibility();
         view = election.view();
-        primary = facts.serving() == null ? null : view.leaderMember();
+        primary = facts.servingLeader() == null ? null : view.leaderMember();
         rules =
                 primary == null
                         ? election
-                        : election.toReplace(
+                        : election.againstRunningLeader(
                                 Lsn.max(view.status().optime(), position(primary.name())),
                                 facts.settings().maximumLagOnFailover(),
                                 primary.timeline() == null ? 0 : primary.timeline().value(),
@@ -57,7 +57,7 @@ public final class Candidates {
                                 rules,
                                 others,
                                 this::answer,
-                                new Race(false, view.leaderName(), null))
+                                new ElectionConditions(false, view.leaderName(), null))
                         : Ballot.succession(rules, others, this::answer, Set.of());
         // An operator may overrule most objections, so the other members follow in the same order.
         Ballot overruled = Ballot.succession(rules, others, this::answer, Set.of(Reason.values()));

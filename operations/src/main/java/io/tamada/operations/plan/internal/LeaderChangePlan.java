@@ -74,7 +74,7 @@ public final class LeaderChangePlan {
         return request instanceof Switchover ? "switchover" : "failover";
     }
 
-    private Refused leadsAlready() {
+    private Refused alreadyLeaderRefusal() {
         return new Refused(
                 ErrorCode.IS_LEADER,
                 "Member %s is already the leader of cluster %s"
@@ -97,7 +97,7 @@ public final class LeaderChangePlan {
         if (obstacle != null && !request.isScheduled()) {
             return obstacle;
         }
-        List<Consequence> all = new ArrayList<>(costs());
+        List<Consequence> all = new ArrayList<>(consequences());
         all.addAll(
                 ClusterPlans.pendingRequest(
                         view, WARNING, "replaces_request", "This replaces the %s."));
@@ -134,7 +134,7 @@ public final class LeaderChangePlan {
         }
         MemberName leader = switchover.leader();
         if (leader.equals(request.target())) {
-            return leadsAlready();
+            return alreadyLeaderRefusal();
         }
         if (!view.leader().isHeldBy(leader)) {
             return view.leaderName() == null
@@ -185,7 +185,7 @@ public final class LeaderChangePlan {
                     impossible(why));
         }
         if (view.leader().isHeldBy(target)) {
-            return leadsAlready();
+            return alreadyLeaderRefusal();
         }
         boolean exists = view.member(target) != null;
         return refused(
@@ -243,7 +243,7 @@ public final class LeaderChangePlan {
 
     private boolean isAdmitted(MemberStatus member) {
         return facts.report(member.name()).answer() instanceof Answered answer
-                && candidates.rules().admits(request, answer);
+                && candidates.rules().acceptsAsCandidate(request, answer);
     }
 
     private boolean isSynchronous(MemberName name) {
@@ -317,18 +317,18 @@ public final class LeaderChangePlan {
         if (makesSynchronous()) {
             steps.add("Make %s a synchronous standby.".formatted(successor));
         }
-        if (request instanceof Switchover || facts.serving() != null) {
+        if (request instanceof Switchover || facts.servingLeader() != null) {
             steps.add(
                     "Stop %s."
                             .formatted(
                                     Objects.requireNonNullElse(
-                                            facts.serving(), view.leaderName())));
+                                            facts.servingLeader(), view.leaderName())));
         }
         steps.add("Promote %s.".formatted(successor));
         return steps;
     }
 
-    private List<Consequence> costs() {
+    private List<Consequence> consequences() {
         if (!(request instanceof FailoverRequest.Failover(MemberName target))) {
             return List.of(
                     new Consequence(
@@ -343,12 +343,12 @@ public final class LeaderChangePlan {
                         CRITICAL,
                         "may_lose_commits",
                         "Commits that %s has not received will be lost.".formatted(target)));
-        if (facts.serving() != null) {
+        if (facts.servingLeader() != null) {
             costs.add(
                     new Consequence(
                             WARNING,
                             "leader_stopped",
-                            facts.serving()
+                            facts.servingLeader()
                                     + " is still running as the leader, and will be stopped."));
         }
         if (candidates.rules().isSynchronous() && !view.sync().value().includes(target)) {
@@ -389,7 +389,7 @@ public final class LeaderChangePlan {
     /// Returns why the leader would refuse the request now. A failover without a running leader has no such objections.
     private List<String> objections() {
         MemberName leader = view.leaderName();
-        if (leader == null || (facts.serving() == null && !(request instanceof Switchover))) {
+        if (leader == null || (facts.servingLeader() == null && !(request instanceof Switchover))) {
             return List.of();
         }
         MemberReport report = facts.report(leader);

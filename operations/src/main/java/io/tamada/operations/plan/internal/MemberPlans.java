@@ -64,10 +64,10 @@ public final class MemberPlans {
 
     public static Plan cancelRestart(HealthFacts facts, String name) {
         MemberPlans plan = new MemberPlans(facts);
-        return plan.on(List.of(name), members -> plan.cancelRestart(members.getFirst()));
+        return plan.planForMembers(List.of(name), members -> plan.cancelRestart(members.getFirst()));
     }
 
-    private Plan on(List<String> names, Function<List<MemberStatus>, Plan> plan) {
+    private Plan planForMembers(List<String> names, Function<List<MemberStatus>, Plan> plan) {
         List<MemberStatus> members =
                 view.members().values().stream()
                         .filter(m -> names.contains(m.name().value()))
@@ -82,7 +82,7 @@ public final class MemberPlans {
     }
 
     private Plan restart(List<String> names) {
-        return on(
+        return planForMembers(
                 names,
                 members -> {
                     for (MemberStatus member : members) {
@@ -103,7 +103,7 @@ public final class MemberPlans {
                     "writes_interrupted",
                     name + " is the leader. Writes are unavailable during the restart.");
         } else {
-            absence(List.of(member), "until %s has restarted".formatted(name));
+            addAbsenceConsequences(List.of(member), "until %s has restarted".formatted(name));
         }
         List<RestartOrder> order = RestartOrder.pending(view);
         if (alone
@@ -135,7 +135,7 @@ public final class MemberPlans {
     }
 
     private Plan reinitialize(List<String> names) {
-        return on(
+        return planForMembers(
                 names,
                 members -> {
                     for (MemberStatus member : members) {
@@ -152,13 +152,13 @@ public final class MemberPlans {
                                 "The data directory of %s is replaced with a clone of another member."
                                         .formatted(name));
                     }
-                    absence(members, "until the clone is done");
+                    addAbsenceConsequences(members, "until the clone is done");
                     return new Plan.Ready(steps, costs);
                 });
     }
 
     /// Adds the consequences of these standbys being unavailable.
-    private void absence(List<MemberStatus> absent, String until) {
+    private void addAbsenceConsequences(List<MemberStatus> absent, String until) {
         for (MemberStatus standby : absent) {
             add(
                     INFO,

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Every step follows from what is left of the member, so a removal can be repeated at any point. Nothing is changed until the member is known to be down and no commit depends on it. The slots go last, because only their loss cannot be undone.
 ///
 /// @param name the name of the member, or of its slot
-/// @param ofLeader the leader's status; null without a leader
+/// @param leaderReport the leader's status; null without a leader
 /// @param voters the servers of the embedded DCS; empty for another DCS
 /// @param owners the member that runs each voter, by address; release 0.6.0 does not record it
 /// @param lastKey the member's key as this removal has last seen it; null if it never has
@@ -35,7 +35,7 @@ public record RemovalPlan(
         ClusterView view,
         ClusterSettings settings,
         Agent agent,
-        @Nullable MemberReport ofLeader,
+        @Nullable MemberReport leaderReport,
         List<Server> voters,
         Map<String, String> owners,
         @Nullable MemberStatus lastKey,
@@ -108,12 +108,12 @@ public record RemovalPlan(
         return exact != null
                 ? exact
                 : view.members().values().stream()
-                        .filter(m -> same(m.name(), name))
+                        .filter(m -> hasSameSlot(m.name(), name))
                         .findFirst()
                         .orElse(null);
     }
 
-    private static boolean same(@Nullable MemberName one, MemberName other) {
+    private static boolean hasSameSlot(@Nullable MemberName one, MemberName other) {
         return one != null && SlotNames.of(one).equals(SlotNames.of(other));
     }
 
@@ -128,7 +128,7 @@ public record RemovalPlan(
                     "%s has a permanent slot; delete slots.%s from the dynamic configuration"
                             .formatted(name, SlotNames.of(name)));
         }
-        if (same(view.leaderName(), name)) {
+        if (hasSameSlot(view.leaderName(), name)) {
             return new Wait(name + " has lost the leader key", running());
         }
         List<Server> own = ownVoters();
@@ -136,7 +136,7 @@ public record RemovalPlan(
             return new Finished();
         }
         MemberStatus leader = view.leaderMember();
-        if (leader == null || ofLeader == null) {
+        if (leader == null || leaderReport == null) {
             return new Wait(
                     "the cluster has a leader",
                     new Refuse(
@@ -151,7 +151,7 @@ public record RemovalPlan(
                     "The leader %s runs Patroni, which removes a member only after member_slots_ttl"
                             .formatted(leader.name()));
         }
-        Step obstacle = obstacle(key, leader, ofLeader, own);
+        Step obstacle = obstacle(key, leader, leaderReport, own);
         if (obstacle != null) {
             return obstacle;
         }
@@ -202,7 +202,7 @@ public record RemovalPlan(
         if (own.stream().anyMatch(Server::heard) || (!settled && unclaimedOnItsHost().size() > 1)) {
             return new Wait(
                     "the DCS reports the voter of " + name + " as unreachable",
-                    stop("The DCS voter of " + name + " still runs; stop its agent"));
+                    refusalWhileRunning("The DCS voter of " + name + " still runs; stop its agent"));
         }
         return isInSync()
                 ? new Wait(
@@ -214,22 +214,22 @@ public record RemovalPlan(
     public Wait keyExpiry() {
         return new Wait(
                 "the key of " + name + " has expired",
-                stop(
+                refusalWhileRunning(
                         name
                                 + " still has its key in the DCS; stop its agent, or delete its pod if it has one"));
     }
 
     private Refuse running() {
-        return stop(name + " is still running; stop its agent and its PostgreSQL first");
+        return refusalWhileRunning(name + " is still running; stop its agent and its PostgreSQL first");
     }
 
     /// Gives the advice to stop the member only if the cluster can do without it. A program acts on
     /// [ErrorCode#MEMBER_RUNNING].
-    private Refuse stop(String advice) {
-        if (same(view.leaderName(), name)) {
+    private Refuse refusalWhileRunning(String advice) {
+        if (hasSameSlot(view.leaderName(), name)) {
             return new Refuse(ErrorCode.IS_LEADER, name + " is the leader; switch over first");
         }
-        if (ofLeader == null || !ofLeader.state().equals(PostgresState.RUNNING.text())) {
+        if (leaderReport == null || !leaderReport.state().equals(PostgresState.RUNNING.text())) {
             return new Refuse(
                     ErrorCode.NO_LEADER,
                     "Do not stop %s: no leader is known to run, so it may have to take over"
@@ -285,7 +285,7 @@ public record RemovalPlan(
     /// Returns the other standbys that may be synchronous.
     private List<MemberStatus> replacements() {
         return view.members().values().stream()
-                .filter(m -> !same(m.name(), name) && maySync(m))
+                .filter(m -> !hasSameSlot(m.name(), name) && maySync(m))
                 .toList();
     }
 
@@ -298,15 +298,15 @@ public record RemovalPlan(
     private boolean isInSync() {
         SyncState sync = view.sync().value();
         return settings.replication().isSynchronous()
-                && (same(sync.leader(), name)
-                        || sync.standbys().stream().anyMatch(each -> same(each, name)));
+                && (hasSameSlot(sync.leader(), name)
+                        || sync.standbys().stream().anyMatch(each -> hasSameSlot(each, name)));
     }
 
     /// Whether the failsafe list has the member. The list is ignored while failsafe mode is off and no votes are required, because nobody maintains it then.
     private boolean isInFailsafeList() {
         FailsafeList list = view.failsafe().value();
         return (settings.failsafe() != FailsafeMode.OFF || list.needsVotes())
-                && list.members().keySet().stream().anyMatch(each -> same(each, name));
+                && list.members().keySet().stream().anyMatch(each -> hasSameSlot(each, name));
     }
 
     private boolean hasSlots() {
@@ -319,7 +319,7 @@ public record RemovalPlan(
                 voters.stream()
                         .filter(voter -> {
                             String owner = owners.getOrDefault(voter.address(), "");
-                            return !owner.isEmpty() && same(MemberName.of(owner), name);
+                            return !owner.isEmpty() && hasSameSlot(MemberName.of(owner), name);
                         })
                         .toList();
         List<Server> own = claimed.isEmpty() ? onlyOneOnItsHost() : claimed;

@@ -124,7 +124,7 @@ public final class TagPlan {
         }
         Plan.Refused refusal = request.kind() == Kind.DRAIN ? drainRefusal() : null;
         if (refusal == null
-                && losesLastConfirmation()
+                && losesLastSyncStandby()
                 && facts.settings().replication().isStrict()) {
             return new Plan.Refused(
                     ErrorCode.INVALID_STATE,
@@ -186,11 +186,11 @@ public final class TagPlan {
         }
         int others = consequences.size();
         if (request.kind() != Kind.UNDRAIN) {
-            redundancy();
+            addRedundancyWarnings();
         }
         if (request.kind() == Kind.DRAIN) {
             if (voters instanceof StoreServers.Listing.Seen(var servers) && key != null) {
-                majority(servers);
+                addMajorityWarnings(servers);
             }
             if (consequences.size() == others) {
                 add(
@@ -227,9 +227,9 @@ public final class TagPlan {
     }
 
     /// Adds warnings about the failures that the cluster would no longer survive. For a tag, it warns only about what the tag changes.
-    private void redundancy() {
+    private void addRedundancyWarnings() {
         boolean drains = request.kind() == Kind.DRAIN;
-        if (losesLastConfirmation()) {
+        if (losesLastSyncStandby()) {
             add(
                     Severity.WARNING,
                     "commits_unconfirmed",
@@ -237,18 +237,18 @@ public final class TagPlan {
         } else if (drains
                 && isSynchronous()
                 && facts.settings().replication().isStrict()
-                && confirming(after) == 1) {
+                && countSyncCandidates(after) == 1) {
             add(
                     Severity.WARNING,
                     "commits_at_risk",
                     "Meanwhile commits block if one more member is lost, because the cluster is in strict mode.");
         }
-        if (successors(after) == 0 && (drains || successors(before) > 0)) {
+        if (countSuccessors(after) == 0 && (drains || countSuccessors(before) > 0)) {
             add(Severity.WARNING, "no_failover", "If the leader fails, no member can take over.");
         }
     }
 
-    private void majority(List<StoreServers.Server> voters) {
+    private void addMajorityWarnings(List<StoreServers.Server> voters) {
         long left = voters.stream().filter(StoreServers.Server::heard).count() - 1;
         long spare = left - (voters.size() / 2 + 1);
         String without =
@@ -275,20 +275,20 @@ public final class TagPlan {
         return facts.settings().replication().isSynchronous();
     }
 
-    private boolean losesLastConfirmation() {
+    private boolean losesLastSyncStandby() {
         return isSynchronous()
-                && confirming(after) == 0
-                && (request.kind() == Kind.DRAIN || confirming(before) > 0);
+                && countSyncCandidates(after) == 0
+                && (request.kind() == Kind.DRAIN || countSyncCandidates(before) > 0);
     }
 
     /// Counts the standbys that could confirm commits. After a switchover, one of the current standbys is the leader, and is not counted.
-    private int confirming(ConfigDocument config) {
+    private int countSyncCandidates(ConfigDocument config) {
         List<MemberStatus> standbys = standbys(config, this::mayConfirm);
         return standbys.size()
                 - (switchesOver() && standbys.stream().anyMatch(this::mayLead) ? 1 : 0);
     }
 
-    private int successors(ConfigDocument config) {
+    private int countSuccessors(ConfigDocument config) {
         return standbys(config, this::mayLead).size() - (switchesOver() ? 1 : 0);
     }
 
@@ -332,7 +332,7 @@ public final class TagPlan {
         if (own.problem() == null) {
             return Eligibility.receivesWal(own.update(standby));
         }
-        return facts.isDistrusted(standby.name())
+        return facts.hasUntrustedCertificate(standby.name())
                 ? Eligibility.receivesWal(standby)
                 : facts.reports().values().stream()
                         .anyMatch(other -> other.sendsTo(standby.name()));

@@ -96,7 +96,7 @@ class PlansTest {
     }
 
     @Test
-    void aFailoverProposesTheStandbyWithTheMostWal() {
+    void a_failover_proposes_the_standby_with_the_most_wal() {
         reports.remove(A);
         standby(C, END + 81_920, "");
 
@@ -109,7 +109,7 @@ class PlansTest {
     }
 
     @Test
-    void inQuorumModeAVoterWithLessWalNeedsAConfirmation() {
+    void in_quorum_mode_a_voter_with_less_wal_needs_a_confirmation() {
         synchronous("quorum", B, C);
         config.put("pause", true);
         reports.remove(A);
@@ -120,7 +120,7 @@ class PlansTest {
     }
 
     @Test
-    void theSynchronousStandbyIsProposedBeforeOneWithUnacknowledgedWal() {
+    void the_synchronous_standby_is_proposed_before_one_with_unacknowledged_wal() {
         synchronous(true, C);
         reports.remove(A);
         standby(B, END + 100, "");
@@ -131,7 +131,7 @@ class PlansTest {
     }
 
     @Test
-    void aMemberThatMayNotBePromotedIsNeverProposed() {
+    void a_member_that_may_not_be_promoted_is_never_proposed() {
         reports.remove(A);
         standby(B, END + 100, "'nofailover': true");
 
@@ -140,7 +140,7 @@ class PlansTest {
     }
 
     @Test
-    void theWalOfABusyDatabaseChangesNoBasis() {
+    void new_wal_does_not_invalidate_a_confirmed_plan() {
         List<FailoverRequest> requests = List.of(new Failover(B), new Switchover(A, B, null));
         List<String> confirmed = requests.stream().map(r -> ready(r).token()).toList();
         String restart = ((Plan.Ready) MemberPlans.restart(facts(), List.of("c"), false)).token();
@@ -157,7 +157,7 @@ class PlansTest {
     }
 
     @Test
-    void onlyANewCostNeedsANewConfirmation() {
+    void only_a_new_consequence_needs_a_new_confirmation() {
         FailoverRequest request = new Switchover(A, B, null);
         Plan.Ready before = ready(request);
         view.failover(new Switchover(A, C, LATER));
@@ -167,7 +167,7 @@ class PlansTest {
     }
 
     @Test
-    void cloningAllStandbysAtOnceBlocksCommitsInStrictMode() {
+    void cloning_all_standbys_at_once_blocks_commits_in_strict_mode() {
         synchronous(true, B);
         config.put("synchronous_mode_strict", true);
 
@@ -178,7 +178,7 @@ class PlansTest {
     }
 
     @Test
-    void aSwitchoverMakesItsCandidateSynchronousFirst() {
+    void a_switchover_makes_its_candidate_synchronous_first() {
         synchronous(true, B);
 
         assertThat(ready(new Switchover(A, C, null)).steps())
@@ -198,7 +198,7 @@ class PlansTest {
                         + CURRENT
                         + " | 'nosync': true | its tags or its site do not allow it to become one",
             })
-    void aCandidateThatCannotBecomeSynchronousIsRefusedForGood(
+    void a_candidate_that_cannot_become_synchronous_is_refused_for_good(
             String mode, String software, String tags, String why) {
         synchronous(mode, B);
         primary(END, software);
@@ -225,7 +225,7 @@ class PlansTest {
     }
 
     @Test
-    void aCandidateThatRunsPatroniMustBeSynchronousAlready() {
+    void a_candidate_that_runs_patroni_must_be_synchronous_already() {
         synchronous(true, B);
         report(C, "'role': 'replica', 'patroni': {}");
 
@@ -234,7 +234,7 @@ class PlansTest {
     }
 
     @Test
-    void inQuorumModeAnUnknownCandidateIsReportedAsSuch() {
+    void in_quorum_mode_an_unknown_candidate_is_reported_as_such() {
         synchronous("quorum", B, C);
 
         assertThat(patroniText(new Switchover(A, MemberName.of("x"), null)))
@@ -242,7 +242,7 @@ class PlansTest {
     }
 
     @Test
-    void withoutACandidateOnlyTheSynchronousStandbysCount() {
+    void without_a_candidate_only_the_synchronous_standbys_count() {
         synchronous(true, B);
         reports.remove(B);
 
@@ -251,7 +251,7 @@ class PlansTest {
     }
 
     @Test
-    void aPausedClusterSwitchesOverOnlyNowAndToANamedMember() {
+    void a_paused_cluster_switches_over_only_now_and_to_a_named_member() {
         config.put("pause", true);
 
         assertThat(plan(new Switchover(A, B, null))).isInstanceOf(Plan.Ready.class);

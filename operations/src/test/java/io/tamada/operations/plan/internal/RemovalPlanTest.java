@@ -64,38 +64,38 @@ class RemovalPlanTest {
     }
 
     @Test
-    void theVoterIsFoundLongAfterTheKeyHasExpired() {
+    void the_voter_is_found_long_after_the_key_has_expired() {
         assertThat(next(null, voters(true, false), OWNERS, null, false))
                 .isEqualTo(new RemoveVoter("host-c:1"));
     }
 
     @Test
-    void anotherVoterThatIsDownIsLeftAlone() {
+    void another_voter_that_is_down_is_left_alone() {
         assertThat(next(null, voters(false, true), Map.of(), null, true)).isEqualTo(new Finished());
         assertThat(next(null, voters(true, false), Map.of("host-c:1", ""), KEY, true))
                 .isEqualTo(new Finished());
     }
 
     @Test
-    void theVoterOfAnEarlierReleaseIsFoundByItsHost() {
+    void the_voter_of_an_earlier_release_is_found_by_its_host() {
         assertThat(next(null, voters(true, false), Map.of(), KEY, false))
                 .isEqualTo(new RemoveVoter("host-c:1"));
     }
 
     @Test
-    void aVoterThatOutlivesTheMemberIsAwaitedAndThenLeftAlone() {
+    void a_voter_that_outlives_the_member_is_awaited_and_then_left_alone() {
         assertThat(next(null, voters(true, true), OWNERS, null, false)).isInstanceOf(Wait.class);
         assertThat(next(null, voters(true, true), OWNERS, null, true)).isEqualTo(new Finished());
     }
 
     @Test
-    void aVoterIsNeededAlsoIfOnlyThisClientCannotReachItsMember() {
+    void a_voter_is_needed_also_if_only_this_client_cannot_reach_its_member() {
         Step step = next(Agent.UNREACHABLE, voters(false, true), OWNERS, KEY, true);
         assertThat(((Wait) step).otherwise().code()).isEqualTo(ErrorCode.MEMBER_NEEDED);
     }
 
     @Test
-    void nobodyIsToldToStopAVoterThatTheMajorityNeeds() {
+    void nobody_is_told_to_stop_a_voter_that_the_majority_needs() {
         assertThat(((Refuse) next(RESPONDS, voters(true, true), OWNERS, KEY, false)).code())
                 .isEqualTo(ErrorCode.MEMBER_RUNNING);
         assertThat(((Refuse) next(RESPONDS, voters(false, true), OWNERS, KEY, false)).code())

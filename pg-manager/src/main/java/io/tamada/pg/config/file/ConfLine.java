@@ -31,7 +31,7 @@ record ConfLine(String name, String value) {
                 quoted == null
                         ? Objects.requireNonNull(setting.group(3))
                         : ESCAPE.matcher(quoted)
-                                .replaceAll(found -> Matcher.quoteReplacement(meaning(found))));
+                                .replaceAll(found -> Matcher.quoteReplacement(unescape(found))));
     }
 
     /// Like [#of], but only for the form in which Tamada and Patroni write a parameter. Any other
@@ -47,7 +47,7 @@ record ConfLine(String name, String value) {
         return name.equalsIgnoreCase(parameter);
     }
 
-    private static String meaning(MatchResult escape) {
+    private static String unescape(MatchResult escape) {
         if (escape.group(1) != null) {
             return Character.toString(Integer.parseInt(escape.group(1), 8));
         }

@@ -79,30 +79,30 @@ public final class ConfigFileWriter {
             throws IOException {
         Set<PosixFilePermission> before =
                 Files.exists(files.conf()) ? Files.getPosixFilePermissions(files.conf()) : PUBLIC;
-        keepBase(customConf);
+        preserveBaseFile(customConf);
         StringBuilder text = new StringBuilder(ConfigFiles.HEADER).append('\n');
         String include =
                 customConf != null ? customConf : files.baseConf().getFileName().toString();
         if (!parameters.values().containsKey(RETRY_INTERVAL)) {
-            ConfigFiles.line(text, RETRY_INTERVAL, "1s");
+            ConfigFiles.appendSetting(text, RETRY_INTERVAL, "1s");
         }
         text.append("include ").append(ConfigFiles.quoted(include)).append("\n\n");
-        parameters.values().forEach((name, value) -> ConfigFiles.line(text, name, value));
+        parameters.values().forEach((name, value) -> ConfigFiles.appendSetting(text, name, value));
         if (!parameters.values().containsKey("hba_file")) {
-            ConfigFiles.line(text, "hba_file", files.hba().toString());
+            ConfigFiles.appendSetting(text, "hba_file", files.hba().toString());
         }
         if (!parameters.values().containsKey("ident_file")) {
-            ConfigFiles.line(text, "ident_file", files.ident().toString());
+            ConfigFiles.appendSetting(text, "ident_file", files.ident().toString());
         }
         if (ServerConfig.hasHostsFile(version) && !parameters.values().containsKey("hosts_file")) {
-            ConfigFiles.line(text, "hosts_file", files.hosts().toString());
+            ConfigFiles.appendSetting(text, "hosts_file", files.hosts().toString());
         }
         if (recovery != null && version.atLeast(120_000)) {
             text.append("\n# recovery\n");
             recoveryLines(text, recovery, data.hasStandbySignal());
             DecodingGate gate = new DecodingGate(data);
-            if (gate.isClosed()) {
-                text.append(gate.inclusion(files.settings().configDir)).append('\n');
+            if (gate.isBlocking()) {
+                text.append(gate.includeLine(files.settings().configDir)).append('\n');
             }
         }
         return write(files.conf(), text.toString().getBytes(StandardCharsets.UTF_8), before);
@@ -117,11 +117,11 @@ public final class ConfigFileWriter {
             gate.install();
             values.put(RestoreGate.SETTING, gate.wrap(command));
         }
-        values.forEach((name, value) -> ConfigFiles.line(text, name, value));
+        values.forEach((name, value) -> ConfigFiles.appendSetting(text, name, value));
     }
 
     /// Keeps the original configuration file as the base file, which the generated file includes.
-    private void keepBase(@Nullable String customConf) throws IOException {
+    private void preserveBaseFile(@Nullable String customConf) throws IOException {
         Files.createDirectories(files.settings().configDir);
         if (customConf != null || Files.exists(files.baseConf())) {
             return;
@@ -149,7 +149,7 @@ public final class ConfigFileWriter {
             throws IOException {
         PeerRule agent = new PeerRule(files.settings().superuser.usernameOrSystemUser());
         List<String> all =
-                lines == null || lines.isEmpty() ? null : agent.keptIn(lines, files.activeHba());
+                lines == null || lines.isEmpty() ? null : agent.withAgentMapping(lines, files.activeHba());
         return writeListOrCreate(files.ident(), "ident_file", all, parameters);
     }
 
@@ -259,8 +259,8 @@ public final class ConfigFileWriter {
             @Nullable RecoverySettings recovery, boolean standby, PgVersion version)
             throws IOException {
         if (version.atLeast(120_000)) {
-            mark("standby.signal", recovery != null && standby);
-            mark("recovery.signal", recovery != null && !standby);
+            setSignalFile("standby.signal", recovery != null && standby);
+            setSignalFile("recovery.signal", recovery != null && !standby);
             if (recovery != null) {
                 new AutoConf(data).remove(RecoverySettings.NAMES);
             }
@@ -287,7 +287,7 @@ public final class ConfigFileWriter {
         }
     }
 
-    private void mark(String name, boolean present) throws IOException {
+    private void setSignalFile(String name, boolean present) throws IOException {
         if (!present) {
             if (Files.deleteIfExists(data.file(name))) {
                 DurableFiles.sync(data.root());
@@ -360,7 +360,7 @@ public final class ConfigFileWriter {
         if (base != null && (restored.contains(base) || base.startsWith(data.root()))) {
             InheritedConf inherited =
                     new InheritedConf(files.settings().configDir, data.root(), source);
-            write(base, PostgresText.read(base).edited(inherited::fitted).bytes());
+            write(base, PostgresText.read(base).edited(inherited::adapt).bytes());
         }
     }
 

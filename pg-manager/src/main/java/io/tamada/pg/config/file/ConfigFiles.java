@@ -70,10 +70,10 @@ public final class ConfigFiles {
 
     /// Whether `postgresql.conf` was written while the [DecodingGate] was closed.
     public boolean includesDecodingGate() {
-        return lines(conf()).contains(new DecodingGate(data).inclusion(settings.get().configDir));
+        return lines(conf()).contains(new DecodingGate(data).includeLine(settings.get().configDir));
     }
 
-    public static void line(StringBuilder text, String name, String value) {
+    public static void appendSetting(StringBuilder text, String name, String value) {
         text.append(name).append(" = ").append(quoted(value)).append('\n');
     }
 
@@ -173,7 +173,7 @@ public final class ConfigFiles {
         return new ServerConfig(
                 values,
                 ownLines(hba()),
-                ident == null ? null : PeerRule.withoutKept(ident),
+                ident == null ? null : PeerRule.withoutAgentMapping(ident),
                 ownLines(hosts()),
                 baseConf().getFileName().toString().equals(included) ? null : included);
     }

@@ -37,7 +37,7 @@ public final class DecodingGate {
     }
 
     /// Whether `standby.signal` contains the setting that blocks logical decoding.
-    public boolean isClosed() throws IOException {
+    public boolean isBlocking() throws IOException {
         try {
             return data.file(FILE).toFile().length() > 0
                     && PostgresText.read(data.file(FILE)).lines().contains(SETTING);
@@ -48,14 +48,14 @@ public final class DecodingGate {
 
     /// Blocks logical decoding, and thereby marks the server as a standby. The server must be
     /// stopped.
-    public void close() throws IOException {
+    public void block() throws IOException {
         DurableFiles.write(data.file(FILE), CLOSED, DurableFiles.permissionsIn(data.root()));
     }
 
     /// Allows logical decoding again by emptying `standby.signal`. Never creates that file, because
     /// the server may just have been promoted.
-    public void open() throws IOException {
-        if (!isClosed()) {
+    public void unblock() throws IOException {
+        if (!isBlocking()) {
             return;
         }
         try (FileChannel file = FileChannel.open(data.file(FILE), StandardOpenOption.WRITE)) {
@@ -66,7 +66,7 @@ public final class DecodingGate {
     }
 
     /// Returns the line that includes the setting, for the `postgresql.conf` in this directory.
-    String inclusion(Path configDir) {
+    String includeLine(Path configDir) {
         return "include_if_exists "
                 + ConfigFiles.quoted(
                         configDir.equals(data.root()) ? FILE : data.file(FILE).toString());

@@ -34,7 +34,7 @@ record InheritedConf(Path configDirectory, Path dataDirectory, SourceFiles sourc
 
     /// Returns a line adapted to this host. Also creates an `include_dir` that was empty on the
     /// source.
-    String fitted(String line) {
+    String adapt(String line) {
         ConfLine setting = ConfLine.of(line);
         if (setting == null) {
             return line;

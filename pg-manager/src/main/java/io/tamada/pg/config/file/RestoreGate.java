@@ -51,7 +51,7 @@ public final class RestoreGate {
 
     private static final String DOUBLE_QUOTED_PATH = "'\"%p\"'";
 
-    private static final Pattern INTERRUPTION =
+    private static final Pattern ESCAPE_SEQUENCE =
             Pattern.compile(
                     String.join(
                             "|",
@@ -114,7 +114,7 @@ public final class RestoreGate {
         if (!wrapped.matches()) {
             return setting;
         }
-        return INTERRUPTION
+        return ESCAPE_SEQUENCE
                 .matcher(Objects.requireNonNullElse(wrapped.group(1), wrapped.group(2)))
                 .replaceAll(found ->
                         switch (found.group()) {

@@ -2,7 +2,7 @@ package io.tamada.pg.config.trial;
 
 import io.tamada.pg.archive.Archive;
 import io.tamada.pg.config.file.ConfigFiles;
-import io.tamada.pg.config.trial.Verdict.RefusedCommand;
+import io.tamada.pg.config.trial.ConfigTrialResult.RefusedCommand;
 import io.tamada.pg.format.DataDirectory;
 import io.tamada.pg.os.Command;
 import io.tamada.pg.os.CommandRunner;
@@ -26,7 +26,7 @@ final class CommandTrial {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /// The file that the trial requests. No archive has a history file for the first timeline.
-    private static final String ABSENT = "00000001.history";
+    private static final String MISSING_WAL_FILE = "00000001.history";
 
     private static final Set<Integer> CANNOT_RUN = Set.of(126, 127);
     private static final Pattern PROGRAM = Pattern.compile("\\s*([\\w/][\\w./+-]*)(\\s|$)");
@@ -60,7 +60,7 @@ final class CommandTrial {
         }
         try {
             return CANNOT_RUN.contains(
-                    Archive.tryRestore(data, command, ABSENT, TIMEOUT).exitCode());
+                    Archive.tryRestore(data, command, MISSING_WAL_FILE, TIMEOUT).exitCode());
         } catch (IOException e) {
             return lacksProgram(data, command);
         }

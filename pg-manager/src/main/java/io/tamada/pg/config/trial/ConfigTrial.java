@@ -56,16 +56,16 @@ final class ConfigTrial {
         this.members = members;
     }
 
-    Verdict judge(Candidate candidate) throws InterruptedException {
+    ConfigTrialResult evaluate(CandidateConfig candidate) throws InterruptedException {
         List<String> corrections = new ArrayList<>(candidate.problems());
         ServerConfig valid = withValidValues(candidate, corrections);
         ServerConfig good = lastGood;
-        List<Verdict.RefusedCommand> commands =
+        List<ConfigTrialResult.RefusedCommand> commands =
                 settings.trialStart
                         ? CommandTrial.refusals(data, files, candidate.commands())
                         : List.of();
         if (good == null || !settings.trialStart) {
-            return new Verdict(
+            return new ConfigTrialResult(
                     valid,
                     valid,
                     corrections,
@@ -77,11 +77,11 @@ final class ConfigTrial {
                                     : "postgresql.trial_start is off"),
                     commands);
         }
-        List<Verdict.Rejection> rejections =
-                Culprits.among(
-                        valid.changesFrom(good), out -> objection(valid.with(out, good), good));
+        List<ConfigTrialResult.Rejection> rejections =
+                FailingChanges.find(
+                        valid.changesFrom(good), out -> rejectionReason(valid.with(out, good), good));
         ServerConfig accepted = valid;
-        for (Verdict.Rejection rejection : rejections) {
+        for (ConfigTrialResult.Rejection rejection : rejections) {
             accepted = accepted.with(rejection.settings(), good);
         }
         TrialOutcome outcome = outcome(accepted);
@@ -97,17 +97,17 @@ final class ConfigTrial {
                 lockOuts(accepted, good).partial().stream()
                         .map(text -> "postgresql.pg_hba: " + text)
                         .toList();
-        return new Verdict(valid, accepted, corrections, rejections, warnings, outcome, commands);
+        return new ConfigTrialResult(valid, accepted, corrections, rejections, warnings, outcome, commands);
     }
 
     /// Returns the candidate's configuration, with each invalid value replaced by the last good one
     /// if there is one.
-    private ServerConfig withValidValues(Candidate candidate, List<String> corrections)
+    private ServerConfig withValidValues(CandidateConfig candidate, List<String> corrections)
             throws InterruptedException {
         Map<String, String> good = lastGood == null ? Map.of() : lastGood.parameters();
         Map<String, String> kept = new HashMap<>();
         candidate
-                .unusable()
+                .invalidValues()
                 .forEach((name, given) -> {
                     String value = good.get(name);
                     if (value != null) {
@@ -122,10 +122,10 @@ final class ConfigTrial {
                 new ParameterTrial(binaries).valid(config.parameters(), good, corrections));
     }
 
-    private @Nullable String objection(ServerConfig config, ServerConfig good)
+    private @Nullable String rejectionReason(ServerConfig config, ServerConfig good)
             throws InterruptedException {
         if (outcome(config) instanceof TrialOutcome.Failed failed
-                && !failed.isLike(outcome(good))) {
+                && !failed.isSameFailure(outcome(good))) {
             return "PostgreSQL rejects it: " + failed.reason();
         }
         String violation = HostLimits.violation(data, config, config.changesFrom(good));

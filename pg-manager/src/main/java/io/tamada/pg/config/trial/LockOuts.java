@@ -36,9 +36,9 @@ record LockOuts(@Nullable String total, List<String> partial) {
 
         String agent =
                 refusal(before, agent(settings, before)) == null
-                        ? refused(after, agent(settings, after))
+                        ? lockOutMessage(after, agent(settings, after))
                         : null;
-        String anywhere = lost(before, after, replication(settings, null));
+        String anywhere = newRefusal(before, after, replication(settings, null));
         List<Login> standbys =
                 members.stream()
                         .map(host -> replication(settings, host))
@@ -47,7 +47,7 @@ record LockOuts(@Nullable String total, List<String> partial) {
         List<String> lost =
                 new ArrayList<>(
                         standbys.stream()
-                                .map(login -> lost(before, after, login))
+                                .map(login -> newRefusal(before, after, login))
                                 .filter(Objects::nonNull)
                                 .toList());
         if (agent != null || anywhere != null) {
@@ -59,7 +59,7 @@ record LockOuts(@Nullable String total, List<String> partial) {
         if (settings.repair.useRewind()) {
             members.stream()
                     .map(host ->
-                            lost(
+                            newRefusal(
                                     before,
                                     after,
                                     new Login(
@@ -78,11 +78,11 @@ record LockOuts(@Nullable String total, List<String> partial) {
         return new Login("replication", settings.replication, "replication", host);
     }
 
-    private static @Nullable String lost(Rules before, Rules after, Login login) {
-        return refusal(before, login) == null ? refused(after, login) : null;
+    private static @Nullable String newRefusal(Rules before, Rules after, Login login) {
+        return refusal(before, login) == null ? lockOutMessage(after, login) : null;
     }
 
-    private static @Nullable String refused(Rules rules, Login login) {
+    private static @Nullable String lockOutMessage(Rules rules, Login login) {
         String refusal = refusal(rules, login);
         if (refusal == null) {
             return null;
@@ -148,11 +148,11 @@ record LockOuts(@Nullable String total, List<String> partial) {
                                     : "requires the operating system user of that name";
                     default -> null;
                 };
-        return why == null ? null : "'" + shown(rule.line()) + "' " + why;
+        return why == null ? null : "'" + maskSecrets(rule.line()) + "' " + why;
     }
 
     /// Returns an entry without the secrets of its LDAP or RADIUS options.
-    static String shown(String line) {
+    static String maskSecrets(String line) {
         return line.strip()
                 .replaceAll("(?i)(\\w*(?:passw|secret)\\w*=)(\"[^\"]*\"|\\S+)", "$1******");
     }

@@ -123,7 +123,7 @@ final class LoginTrial {
                         "fsync",
                         "off"));
         StringBuilder text = new StringBuilder();
-        values.forEach((name, value) -> ConfigFiles.line(text, name, value));
+        values.forEach((name, value) -> ConfigFiles.appendSetting(text, name, value));
         Files.writeString(directory.resolve("postgresql.conf"), text);
     }
 
@@ -137,7 +137,7 @@ final class LoginTrial {
                         binaries.path("postgres"),
                         "-D",
                         directory.toString());
-        CommandRunner.filter(builder.environment());
+        CommandRunner.removeAgentVariables(builder.environment());
         return builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();

@@ -25,7 +25,7 @@ record ParameterError(String parameter, @Nullable String reason, @Nullable Strin
     private static final Pattern SYNTAX = Pattern.compile("syntax error in file .* line (\\d+).*");
     private static final Pattern PARAMETER = Pattern.compile("parameter \"([^\"]+)\"");
 
-    String sentence(String value) {
+    String describe(String value) {
         return reason == null
                 ? "unrecognized configuration parameter"
                 : "'" + value + "' " + reason;

@@ -32,7 +32,7 @@ final class ParameterTrial {
     private static final int ROUNDS_MAX = 5;
 
     /// These affect the format of the server's error messages, so they are written last.
-    private static final Set<String> WORDING =
+    private static final Set<String> LOG_FORMAT_PARAMETERS =
             Set.of("log_min_messages", "log_error_verbosity", "log_line_prefix", "log_destination");
 
     private final Binaries binaries;
@@ -86,27 +86,27 @@ final class ParameterTrial {
             List<String> problems) {
         String name = error.parameter();
         String value = accepted.get(name);
-        String instead = lastGood.get(name);
-        if (instead == null || instead.equals(value) || error.reason() == null) {
-            instead = error.bound();
+        String replacement = lastGood.get(name);
+        if (replacement == null || replacement.equals(value) || error.reason() == null) {
+            replacement = error.bound();
         }
-        if (instead == null) {
-            instead = ControlledParameter.fallback(name);
+        if (replacement == null) {
+            replacement = ControlledParameter.defaultValue(name);
         }
-        if (value == null || value.equals(instead)) {
+        if (value == null || value.equals(replacement)) {
             return false;
         }
-        if (instead == null) {
+        if (replacement == null) {
             accepted.remove(name);
         } else {
-            accepted.put(name, instead);
+            accepted.put(name, replacement);
         }
         problems.add(
                 "postgresql.parameters."
                         + name
                         + ": "
-                        + error.sentence(value)
-                        + (instead == null ? ": ignored" : ": using " + instead));
+                        + error.describe(value)
+                        + (replacement == null ? ": ignored" : ": using " + replacement));
         return true;
     }
 
@@ -124,7 +124,7 @@ final class ParameterTrial {
 
     private static int rank(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
-        return WORDING.contains(lower) || lower.startsWith("lc_") ? 1 : 0;
+        return LOG_FORMAT_PARAMETERS.contains(lower) || lower.startsWith("lc_") ? 1 : 0;
     }
 
     /// Returns the server's error output for a configuration.
@@ -143,7 +143,7 @@ final class ParameterTrial {
                                             "-D",
                                             directory.toString())
                                     .with("LC_ALL", "C"),
-                            Binaries.QUICK);
+                            Binaries.SHORT_TIMEOUT);
             if (result.exitCode() == CommandResult.NOT_STARTED) {
                 throw new IOException(result.problem("postgres"));
             }

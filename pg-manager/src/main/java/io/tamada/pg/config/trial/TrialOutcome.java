@@ -18,7 +18,7 @@ public sealed interface TrialOutcome {
 
         /// Whether another outcome is the same failure. Numbers are ignored, because sizes and keys
         /// vary from run to run.
-        boolean isLike(TrialOutcome other) {
+        boolean isSameFailure(TrialOutcome other) {
             return other instanceof Failed(String that)
                     && reason.replaceAll("\\d+", "").equals(that.replaceAll("\\d+", ""));
         }
@@ -41,24 +41,24 @@ public sealed interface TrialOutcome {
     static TrialOutcome parse(String output, int exitCode, String identFile) {
         List<String> messages = messages(output);
         String noTls = "LOG: hostssl record cannot match";
-        List<String> complaints =
-                messages.stream().filter(m -> !m.startsWith(noTls) && isComplaint(m)).toList();
+        List<String> errors =
+                messages.stream().filter(m -> !m.startsWith(noTls) && isError(m)).toList();
         if (messages.stream().noneMatch(m -> m.startsWith("LOG: startup process (PID"))) {
             String reason =
-                    complaints.isEmpty()
+                    errors.isEmpty()
                             ? "postgres exited with code " + exitCode
-                            : sentence(complaints);
+                            : summarize(errors);
             return NO_RESOURCES.matcher(reason).find() ? new NotRun(reason) : new Failed(reason);
         }
         // The server would start, but without any user name map.
         List<String> maps =
-                complaints.stream()
+                errors.stream()
                         .filter(m ->
                                 m.contains(identFile)
                                         || m.startsWith("LOG: invalid regular expression"))
                         .toList();
         return !maps.isEmpty()
-                ? new Failed(sentence(maps))
+                ? new Failed(summarize(maps))
                 : new Passed(
                         messages.stream()
                                 .filter(m -> m.startsWith("WARNING:"))
@@ -69,7 +69,7 @@ public sealed interface TrialOutcome {
 
     /// Whether a message reports an error. Errors in configuration files have the severity `LOG`,
     /// and some errors have no severity.
-    private static boolean isComplaint(String message) {
+    private static boolean isError(String message) {
         if (message.startsWith("LOG:")) {
             return message.startsWith("LOG: invalid")
                     || (message.contains("file \"") && !message.startsWith("LOG: skipping"));
@@ -94,7 +94,7 @@ public sealed interface TrialOutcome {
         return messages;
     }
 
-    private static String sentence(List<String> messages) {
+    private static String summarize(List<String> messages) {
         return String.join("; ", messages.stream().limit(4).map(TrialOutcome::text).toList());
     }
 

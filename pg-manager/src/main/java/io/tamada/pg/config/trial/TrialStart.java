@@ -84,7 +84,7 @@ final class TrialStart {
                     "conf");
 
     private static final Pattern TLS_FILE = Pattern.compile("(?i)ssl_\\w+_(file|dir)");
-    private static final Pattern PLACE =
+    private static final Pattern RULE_LOCATION =
             Pattern.compile(
                     "line (\\d+) of configuration file \"[^\"]*conf/(pg_hba|pg_ident)\\.conf\"");
 
@@ -109,22 +109,22 @@ final class TrialStart {
     }
 
     /// @param version the version of the binaries, even if the data has another
-    /// @param asksTls whether to run `postgres` once more to determine [TrialOutcome.Passed#tlsOff]
+    /// @param checkTls whether to run `postgres` once more to determine [TrialOutcome.Passed#tlsOff]
     static TrialOutcome run(
-            ServerSettings settings, PgVersion version, ServerConfig config, boolean asksTls)
+            ServerSettings settings, PgVersion version, ServerConfig config, boolean checkTls)
             throws InterruptedException {
         if (!version.isKnown()) {
             return new TrialOutcome.NotRun(
                     "could not run " + new Binaries(() -> settings).path("postgres"));
         }
         try (ScratchDirectory scratch = ScratchDirectory.create("tamada-trial-")) {
-            return new TrialStart(settings, version, scratch.path()).run(config, asksTls);
+            return new TrialStart(settings, version, scratch.path()).run(config, checkTls);
         } catch (IOException e) {
             return new TrialOutcome.NotRun(e.toString());
         }
     }
 
-    private TrialOutcome run(ServerConfig config, boolean asksTls)
+    private TrialOutcome run(ServerConfig config, boolean checkTls)
             throws IOException, InterruptedException {
         prepareData();
         Path hba = rules(files.hba(), "hba_file", config.hba(), config);
@@ -172,7 +172,7 @@ final class TrialStart {
                     new TrialOutcome.Passed(
                             warnings,
                             tlsOff
-                                    || (asksTls
+                                    || (checkTls
                                             && postgres(options, "-C", "ssl")
                                                     .out()
                                                     .strip()
@@ -189,7 +189,7 @@ final class TrialStart {
                         .plus(List.of("-D", directory.toString()))
                         .plus(options.stream().map(option -> "--" + option).toList())
                         .in(directory),
-                Binaries.QUICK);
+                Binaries.SHORT_TIMEOUT);
     }
 
     private TrialOutcome start(List<String> options, Path ident) throws InterruptedException {
@@ -250,7 +250,7 @@ final class TrialStart {
         CommandResult result =
                 runner.run(
                         Command.of(program(program), "-f", "-D", directory.toString()),
-                        Binaries.QUICK);
+                        Binaries.SHORT_TIMEOUT);
         if (!result.succeeded()) {
             throw new IOException(result.problem(program));
         }
@@ -268,7 +268,7 @@ final class TrialStart {
         if (base != null) {
             text.append("include ").append(ConfigFiles.quoted(base.toString())).append('\n');
         }
-        values.forEach((name, value) -> ConfigFiles.line(text, name, value));
+        values.forEach((name, value) -> ConfigFiles.appendSetting(text, name, value));
         return Files.writeString(directory.resolve("trial.conf"), text);
     }
 
@@ -304,7 +304,7 @@ final class TrialStart {
     /// Quotes the rules that a message refers to, and hides the temporary directory.
     private String readable(String reason, ServerConfig config) {
         String quoted =
-                PLACE.matcher(reason)
+                RULE_LOCATION.matcher(reason)
                         .replaceAll(m -> {
                             List<String> rules =
                                     m.group(2).equals(ServerConfig.HBA)
@@ -319,7 +319,7 @@ final class TrialStart {
                                                     .findFirst()
                                                     .orElse("");
                             return Matcher.quoteReplacement(
-                                    "line " + m.group(1) + ": " + LockOuts.shown(line));
+                                    "line " + m.group(1) + ": " + LockOuts.maskSecrets(line));
                         });
         return quoted.replace(directory + "/conf/", "").replace(directory + "/", "");
     }

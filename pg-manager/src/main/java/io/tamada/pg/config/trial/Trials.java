@@ -39,34 +39,34 @@ public final class Trials implements AutoCloseable {
     private static final Duration RETRY_MAX = Duration.ofMinutes(1);
 
     /// How long the result of a successful [#check] is reused as the trial of the same change.
-    private static final Duration CHECK_HOLDS = Duration.ofSeconds(2);
+    private static final Duration CHECK_VALIDITY = Duration.ofSeconds(2);
 
     /// The input of a trial: everything in the settings that its result depends on.
-    private record Question(
-            Map<MemberRole, Candidate> candidates, String program, boolean trialStart) {}
+    private record TrialInput(
+            Map<MemberRole, CandidateConfig> candidates, String program, boolean trialStart) {}
 
-    private record Request(ServerSettings settings, ClusterSettings cluster, Question question) {}
+    private record Request(ServerSettings settings, ClusterSettings cluster, TrialInput input) {}
 
     /// The result of a trial for all roles.
     ///
     /// @param delay the time until the trial is repeated, unless it has passed entirely
-    private record Answer(
-            Question question,
-            Map<MemberRole, Verdict> verdicts,
+    private record CompletedTrial(
+            TrialInput question,
+            Map<MemberRole, ConfigTrialResult> verdicts,
             Duration delay,
             Deadline repeat) {}
 
     /// @param inForce the configuration with which the settings were compared
     private record PassedCheck(
-            Question question,
+            TrialInput question,
             @Nullable ServerConfig inForce,
-            Map<MemberRole, Verdict> verdicts,
+            Map<MemberRole, ConfigTrialResult> verdicts,
             Deadline end) {}
 
     /// Is notified when a trial has ended.
     public interface Listener {
         /// @param installs whether the files may have to change
-        void decided(boolean installs) throws InterruptedException;
+        void onTrialEnded(boolean installs) throws InterruptedException;
     }
 
     /// Supplies the configuration whose values are kept when a change is rejected.
@@ -82,14 +82,14 @@ public final class Trials implements AutoCloseable {
     private volatile Supplier<List<String>> members = List::of;
 
     private @Nullable Request latest;
-    private @Nullable Answer answer;
+    private @Nullable CompletedTrial lastCompleted;
     private volatile @Nullable PassedCheck passedCheck;
 
     /// The number of trials that have been requested.
     private long requested;
 
     /// The number of the last request that has a result.
-    private long answered;
+    private long lastCompletedRequest;
     /// Whether any trial start has passed, which shows that trials work on this host.
     private boolean hasPassed;
 
@@ -109,24 +109,24 @@ public final class Trials implements AutoCloseable {
     /// @return true if their result is available; otherwise the listener is called when it is
     public boolean submit(ClusterSettings cluster) throws InterruptedException {
         ServerSettings settings = instance.settings();
-        Question question = question(settings, instance.programs().version(), cluster);
+        TrialInput input = trialInput(settings, instance.programs().version(), cluster);
         synchronized (this) {
             Request before = latest;
-            latest = new Request(settings, cluster, question);
-            if (before == null || !before.question().equals(question)) {
+            latest = new Request(settings, cluster, input);
+            if (before == null || !before.input().equals(input)) {
                 request();
             }
-            return answer != null && answer.question().equals(question);
+            return lastCompleted != null && lastCompleted.question().equals(input);
         }
     }
 
-    private static Question question(
+    private static TrialInput trialInput(
             ServerSettings settings, PgVersion version, ClusterSettings cluster) {
-        Map<MemberRole, Candidate> candidates = new EnumMap<>(MemberRole.class);
+        Map<MemberRole, CandidateConfig> candidates = new EnumMap<>(MemberRole.class);
         for (MemberRole role : ROLES) {
-            candidates.put(role, Candidate.of(settings, cluster, version, role));
+            candidates.put(role, CandidateConfig.of(settings, cluster, version, role));
         }
-        return new Question(
+        return new TrialInput(
                 candidates,
                 new Binaries(() -> settings).path("postgres") + version,
                 settings.trialStart);
@@ -154,16 +154,16 @@ public final class Trials implements AutoCloseable {
 
     public synchronized boolean isDue() {
         return !worker.isRunning()
-                && answer != null
-                && answer.question().trialStart()
-                && answer.repeat().hasPassed()
-                && !answer.verdicts().values().stream().allMatch(Verdict::isFinal);
+                && lastCompleted != null
+                && lastCompleted.question().trialStart()
+                && lastCompleted.repeat().hasPassed()
+                && !lastCompleted.verdicts().values().stream().allMatch(ConfigTrialResult::hasFullyPassed);
     }
 
     /// Waits for the result of the last requested trial.
-    public synchronized void awaitVerdict(Deadline by) throws InterruptedException {
+    public synchronized void awaitResult(Deadline by) throws InterruptedException {
         long request = requested;
-        while (answered < request && worker.isRunning() && !by.hasPassed()) {
+        while (lastCompletedRequest < request && worker.isRunning() && !by.hasPassed()) {
             TimeUnit.NANOSECONDS.timedWait(this, by.remaining().toNanos());
         }
     }
@@ -180,10 +180,10 @@ public final class Trials implements AutoCloseable {
 
     /// Returns the newest trial result for a role, which may belong to earlier settings; null
     /// before the first.
-    public synchronized @Nullable Verdict verdict(MemberRole role) {
-        return answer == null
+    public synchronized @Nullable ConfigTrialResult verdict(MemberRole role) {
+        return lastCompleted == null
                 ? null
-                : answer.verdicts()
+                : lastCompleted.verdicts()
                         .get(
                                 role.isPrimary()
                                         ? MemberRole.PRIMARY
@@ -191,23 +191,23 @@ public final class Trials implements AutoCloseable {
     }
 
     /// Returns the newest trial results for all roles.
-    public synchronized List<Verdict> verdicts() {
-        return answer == null ? List.of() : List.copyOf(answer.verdicts().values());
+    public synchronized List<ConfigTrialResult> verdicts() {
+        return lastCompleted == null ? List.of() : List.copyOf(lastCompleted.verdicts().values());
     }
 
     /// Returns the user's current configuration, without any trial.
     public ServerConfig untried(ClusterSettings cluster, MemberRole role)
             throws InterruptedException {
-        return Candidate.of(instance.settings(), cluster, instance.programs().version(), role)
+        return CandidateConfig.of(instance.settings(), cluster, instance.programs().version(), role)
                 .config();
     }
 
     /// Returns a standby's settings without the commands that have failed their trial.
     public RecoverySettings usable(RecoverySettings wanted) {
-        Verdict verdict = verdict(MemberRole.REPLICA);
+        ConfigTrialResult verdict = verdict(MemberRole.REPLICA);
         RecoverySettings result = wanted;
-        for (Verdict.RefusedCommand refusal :
-                verdict == null ? List.<Verdict.RefusedCommand>of() : verdict.refusedCommands()) {
+        for (ConfigTrialResult.RefusedCommand refusal :
+                verdict == null ? List.<ConfigTrialResult.RefusedCommand>of() : verdict.refusedCommands()) {
             if (refusal.command().equals(wanted.parameters().get(refusal.name()))) {
                 result =
                         refusal.previous().isEmpty()
@@ -221,7 +221,7 @@ public final class Trials implements AutoCloseable {
     /// Returns why the server would not start with the installed files; empty if no reason is
     /// known. A failure is trusted only if a trial start has passed before.
     public synchronized Optional<Finding> failure(MemberRole role) {
-        Verdict verdict = verdict(role);
+        ConfigTrialResult verdict = verdict(role);
         return verdict != null
                         && hasPassed
                         && verdict.outcome() instanceof TrialOutcome.Failed(String reason)
@@ -232,8 +232,8 @@ public final class Trials implements AutoCloseable {
     }
 
     /// Returns why a restart would leave the pending changes unapplied; empty if it would not.
-    public Optional<Finding> futility(MemberRole role, PendingRestart pending) {
-        Verdict verdict = verdict(role);
+    public Optional<Finding> rejectedPendingChange(MemberRole role, PendingRestart pending) {
+        ConfigTrialResult verdict = verdict(role);
         return verdict == null
                 ? Optional.empty()
                 : verdict.rejections().stream()
@@ -250,30 +250,30 @@ public final class Trials implements AutoCloseable {
     /// Tries settings on the caller's thread, and installs nothing.
     ///
     /// @param version the result of [Programs#version] with these settings
-    public Map<MemberRole, Verdict> check(
+    public Map<MemberRole, ConfigTrialResult> check(
             ServerSettings settings, PgVersion version, ClusterSettings cluster)
             throws InterruptedException {
         passedCheck = null;
-        Question question = question(settings, version, cluster);
+        TrialInput input = trialInput(settings, version, cluster);
         ServerConfig good = inForce.get();
-        Map<MemberRole, Verdict> verdicts = judge(new Request(settings, cluster, question), good);
-        if (verdicts.values().stream().allMatch(Verdict::isFinal)) {
+        Map<MemberRole, ConfigTrialResult> verdicts = evaluate(new Request(settings, cluster, input), good);
+        if (verdicts.values().stream().allMatch(ConfigTrialResult::hasFullyPassed)) {
             passedCheck =
                     new PassedCheck(
-                            question, good, verdicts, Deadline.after(instance.time(), CHECK_HOLDS));
+                            input, good, verdicts, Deadline.after(instance.time(), CHECK_VALIDITY));
         }
         return verdicts;
     }
 
-    private Map<MemberRole, Verdict> judge(Request request, @Nullable ServerConfig good)
+    private Map<MemberRole, ConfigTrialResult> evaluate(Request request, @Nullable ServerConfig good)
             throws InterruptedException {
         ConfigTrial trial = new ConfigTrial(request.settings(), good, members);
-        Map<Candidate, Verdict> distinct = new HashMap<>();
-        Map<MemberRole, Verdict> verdicts = new EnumMap<>(MemberRole.class);
-        for (Map.Entry<MemberRole, Candidate> e : request.question().candidates().entrySet()) {
-            Verdict verdict = distinct.get(e.getValue());
+        Map<CandidateConfig, ConfigTrialResult> distinct = new HashMap<>();
+        Map<MemberRole, ConfigTrialResult> verdicts = new EnumMap<>(MemberRole.class);
+        for (Map.Entry<MemberRole, CandidateConfig> e : request.input().candidates().entrySet()) {
+            ConfigTrialResult verdict = distinct.get(e.getValue());
             if (verdict == null) {
-                verdict = trial.judge(e.getValue());
+                verdict = trial.evaluate(e.getValue());
                 distinct.put(e.getValue(), verdict);
             }
             verdicts.put(e.getKey(), verdict);
@@ -285,36 +285,36 @@ public final class Trials implements AutoCloseable {
         Request wanted;
         long request;
         synchronized (this) {
-            if (answered == requested) {
+            if (lastCompletedRequest == requested) {
                 return;
             }
             wanted = Objects.requireNonNull(latest);
             request = requested;
         }
-        listener.decided(accept(wanted.question(), judgeOrWaive(wanted), request));
+        listener.onTrialEnded(accept(wanted.input(), evaluateOrAccept(wanted), request));
     }
 
     /// Runs a trial, or reuses a recent check. If the trial itself throws an exception, the
     /// candidates are accepted untested, because such an error must not block all changes.
-    private Map<MemberRole, Verdict> judgeOrWaive(Request request) throws InterruptedException {
+    private Map<MemberRole, ConfigTrialResult> evaluateOrAccept(Request request) throws InterruptedException {
         try {
             ServerConfig good = inForce.get();
             PassedCheck check = passedCheck;
             return check != null
                             && !check.end().hasPassed()
-                            && check.question().equals(request.question())
+                            && check.question().equals(request.input())
                             && Objects.equals(check.inForce(), good)
                     ? check.verdicts()
-                    : judge(request, good);
+                    : evaluate(request, good);
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.ERROR, "Could not try the configuration", e);
-            Map<MemberRole, Verdict> verdicts = new EnumMap<>(MemberRole.class);
-            request.question()
+            Map<MemberRole, ConfigTrialResult> verdicts = new EnumMap<>(MemberRole.class);
+            request.input()
                     .candidates()
                     .forEach((role, candidate) ->
                             verdicts.put(
                                     role,
-                                    new Verdict(
+                                    new ConfigTrialResult(
                                             candidate.config(),
                                             candidate.config(),
                                             candidate.problems(),
@@ -328,19 +328,19 @@ public final class Trials implements AutoCloseable {
 
     /// @return true if there is something new to install
     private synchronized boolean accept(
-            Question question, Map<MemberRole, Verdict> verdicts, long request) {
-        if (latest == null || !latest.question().equals(question)) {
+            TrialInput input, Map<MemberRole, ConfigTrialResult> verdicts, long request) {
+        if (latest == null || !latest.input().equals(input)) {
             return false;
         }
-        Answer before = answer;
+        CompletedTrial before = lastCompleted;
         boolean same =
                 before != null
-                        && before.question().equals(question)
+                        && before.question().equals(input)
                         && accepted(before.verdicts()).equals(accepted(verdicts));
         Duration doubled = before != null && same ? before.delay().multipliedBy(2) : RETRY_MIN;
         Duration delay = doubled.compareTo(RETRY_MAX) < 0 ? doubled : RETRY_MAX;
-        answer = new Answer(question, verdicts, delay, Deadline.after(instance.time(), delay));
-        answered = request;
+        lastCompleted = new CompletedTrial(input, verdicts, delay, Deadline.after(instance.time(), delay));
+        lastCompletedRequest = request;
         hasPassed |=
                 verdicts.values().stream()
                         .anyMatch(v -> v.outcome() instanceof TrialOutcome.Passed);
@@ -348,7 +348,7 @@ public final class Trials implements AutoCloseable {
         return !same;
     }
 
-    private static List<List<Object>> accepted(Map<MemberRole, Verdict> verdicts) {
+    private static List<List<Object>> accepted(Map<MemberRole, ConfigTrialResult> verdicts) {
         return verdicts.values().stream()
                 .map(verdict -> List.of(verdict.accepted(), verdict.refusedCommands()))
                 .toList();

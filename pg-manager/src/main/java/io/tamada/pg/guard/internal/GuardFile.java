@@ -23,22 +23,22 @@ import java.util.Optional;
 public final class GuardFile {
 
     private static final int WIDTH = 128;
-    private static final int SUMMED = 99;
+    private static final int CHECKSUMMED_WIDTH = 99;
 
     private final Path path;
     private final RandomAccessFile file;
-    private Published last;
+    private GuardRecord last;
 
     /// One record of the file.
     ///
     /// @param sequence the record with the higher number is current
     /// @param generation identifies the current guard; older guards exit
-    /// @param askAtNanos when to request an immediate shutdown
+    /// @param shutdownAtNanos when to request an immediate shutdown
     /// @param killAtNanos when to kill the remaining server processes
-    public record Published(
-            long sequence, long generation, boolean armed, long askAtNanos, long killAtNanos) {
+    public record GuardRecord(
+            long sequence, long generation, boolean armed, long shutdownAtNanos, long killAtNanos) {
 
-        static final Published NOTHING = new Published(0, 0, false, 0, 0);
+        static final GuardRecord NOTHING = new GuardRecord(0, 0, false, 0, 0);
 
         String text() {
             String summed =
@@ -48,7 +48,7 @@ public final class GuardFile {
                             sequence,
                             generation,
                             armed ? "A" : "D",
-                            askAtNanos,
+                            shutdownAtNanos,
                             killAtNanos);
             return String.format(Locale.ROOT, "%-" + (WIDTH - 1) + "s\n", summed + sum(summed));
         }
@@ -57,17 +57,17 @@ public final class GuardFile {
             return String.format(Locale.ROOT, " %08x", checksum(summed));
         }
 
-        static Optional<Published> parse(String text) {
-            if (text.length() < SUMMED || !text.startsWith("lease-guard 1 ")) {
+        static Optional<GuardRecord> parse(String text) {
+            if (text.length() < CHECKSUMMED_WIDTH || !text.startsWith("lease-guard 1 ")) {
                 return Optional.empty();
             }
-            String summed = text.substring(0, SUMMED);
+            String summed = text.substring(0, CHECKSUMMED_WIDTH);
             if (!text.strip().equals(summed + sum(summed))) {
                 return Optional.empty();
             }
             String[] words = summed.split(" +", -1);
             return Optional.of(
-                    new Published(
+                    new GuardRecord(
                             Long.parseLong(words[2]),
                             Long.parseLong(words[3]),
                             words[4].equals("A"),
@@ -88,7 +88,7 @@ public final class GuardFile {
     private GuardFile(Path path, RandomAccessFile file) throws IOException {
         this.path = path;
         this.file = file;
-        this.last = read().orElse(Published.NOTHING);
+        this.last = read().orElse(GuardRecord.NOTHING);
     }
 
     /// Opens the file, or creates a disarmed one. Deadlines published by an earlier agent stay in
@@ -135,7 +135,7 @@ public final class GuardFile {
         return path;
     }
 
-    public synchronized Published last() {
+    public synchronized GuardRecord last() {
         return last;
     }
 
@@ -143,7 +143,7 @@ public final class GuardFile {
     public synchronized void write(boolean armed, long askAtNanos, long killAtNanos)
             throws IOException {
         write(
-                new Published(
+                new GuardRecord(
                         last.sequence() + 1, last.generation(), armed, askAtNanos, killAtNanos));
     }
 
@@ -163,30 +163,30 @@ public final class GuardFile {
     }
 
     /// Makes guards of earlier generations exit.
-    public synchronized void succeed(long generation) throws IOException {
+    public synchronized void supersedeOlderGuards(long generation) throws IOException {
         write(
-                new Published(
+                new GuardRecord(
                         last.sequence() + 1,
                         generation,
                         last.armed(),
-                        last.askAtNanos(),
+                        last.shutdownAtNanos(),
                         last.killAtNanos()));
     }
 
-    private void write(Published next) throws IOException {
+    private void write(GuardRecord next) throws IOException {
         file.seek(next.sequence() % 2 * WIDTH);
         file.write(next.text().getBytes(StandardCharsets.US_ASCII));
         last = next;
     }
 
-    private Optional<Published> read() throws IOException {
+    private Optional<GuardRecord> read() throws IOException {
         ByteBuffer both = ByteBuffer.allocate(2 * WIDTH);
         file.seek(0);
         int length = Math.max(0, file.read(both.array()));
-        Optional<Published> newest = Optional.empty();
+        Optional<GuardRecord> newest = Optional.empty();
         for (int at = 0; at + WIDTH <= length; at += WIDTH) {
             String text = new String(both.array(), at, WIDTH, StandardCharsets.US_ASCII);
-            Optional<Published> found = Published.parse(text);
+            Optional<GuardRecord> found = GuardRecord.parse(text);
             if (found.isPresent()
                     && newest.map(n -> n.sequence() < found.get().sequence()).orElse(true)) {
                 newest = found;

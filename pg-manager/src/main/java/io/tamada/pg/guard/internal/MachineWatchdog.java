@@ -26,7 +26,7 @@ public final class MachineWatchdog implements Watchdog {
     private static final System.Logger LOG = System.getLogger(MachineWatchdog.class.getName());
 
     /// How long an existing device is considered unusable after a failure.
-    private static final Duration UNUSABLE = Duration.ofSeconds(60);
+    private static final Duration RETRY_AFTER_FAILURE = Duration.ofSeconds(60);
 
     private static final long SECOND = 1_000_000_000L;
 
@@ -37,12 +37,12 @@ public final class MachineWatchdog implements Watchdog {
 
     /// Whether the user has set `safety_margin`. [WatchdogSettings] cannot distinguish the default from the same number
     /// in the configuration.
-    private boolean marginIsWritten;
+    private boolean marginIsExplicit;
 
     private volatile @Nullable WatchdogDevice device;
     private Duration ttl = Duration.ZERO;
-    private boolean wanted;
-    private int counting;
+    private boolean activated;
+    private int timeoutSeconds;
     private long firesAtNanos;
     private long keepaliveAtNanos;
     private long expiryNanos;
@@ -73,7 +73,7 @@ public final class MachineWatchdog implements Watchdog {
     /// Replaces the settings. An armed watchdog applies them at the next keepalive.
     public synchronized void reload(WatchdogSettings changed) {
         settings = changed;
-        marginIsWritten = false;
+        marginIsExplicit = false;
         failed = false;
         problem = "";
     }
@@ -82,7 +82,7 @@ public final class MachineWatchdog implements Watchdog {
     /// equals the default.
     public synchronized void configure(ConfigDocument section) {
         reload(WatchdogSettings.of(section));
-        marginIsWritten = section.at("safety_margin") != null;
+        marginIsExplicit = section.at("safety_margin") != null;
     }
 
     /// The margin is zero unless the user has set one and a device is usable.
@@ -94,15 +94,15 @@ public final class MachineWatchdog implements Watchdog {
     }
 
     private boolean keepsMargin(WatchdogSettings given) {
-        return marginIsWritten
+        return marginIsExplicit
                 || given.safetyMarginSeconds() != AgentKeys.WATCHDOG_SAFETY_MARGIN.defaultValue();
     }
 
     private WatchdogTimetable timetable(WatchdogSettings given, Duration lease) {
         return keepsMargin(given)
-                ? WatchdogTimetable.keeping(
+                ? WatchdogTimetable.withExplicitMargin(
                         LeaseMargins.watchdog(lease, given.safetyMarginSeconds()), lease)
-                : WatchdogTimetable.byDefault(lease);
+                : WatchdogTimetable.withDefaultMargin(lease);
     }
 
     /// Returns why this member, which can be the leader now, could not with these settings and this `ttl`; null if no
@@ -114,18 +114,18 @@ public final class MachineWatchdog implements Watchdog {
         int longest = timetable(changed, changedTtl).longest();
         try {
             if (device != null && isSameDevice(changed)) {
-                if (counting > longest) {
-                    counting = shortest(device, longest, longest);
-                    int possible = counting;
+                if (timeoutSeconds > longest) {
+                    timeoutSeconds = setShortestTimeout(device, longest, longest);
+                    int possible = timeoutSeconds;
                     restartTimer(device);
                     check(possible, longest, changed);
                 }
             } else if (!Files.isWritable(changed.device())) {
                 throw new IOException("it does not exist, or this user cannot write to it");
-            } else if (wanted && device == null) {
+            } else if (activated && device == null) {
                 WatchdogDevice tried = WatchdogDevice.open(changed.driver(), changed.device());
                 try {
-                    check(shortest(tried, longest, longest), longest, changed);
+                    check(setShortestTimeout(tried, longest, longest), longest, changed);
                 } finally {
                     tried.disarm();
                 }
@@ -140,13 +140,13 @@ public final class MachineWatchdog implements Watchdog {
     @Override
     public synchronized boolean activate(Duration newTtl, Duration loopWait) {
         ttl = newTtl;
-        wanted = true;
+        activated = true;
         arm();
         return device != null || settings.mode() != Mode.REQUIRED;
     }
 
     private void arm() {
-        if (device != null || settings.mode() == Mode.OFF || isThoughtUnusable()) {
+        if (device != null || settings.mode() == Mode.OFF || hasFailedRecently()) {
             return;
         }
         try {
@@ -156,18 +156,18 @@ public final class MachineWatchdog implements Watchdog {
             device = opened;
             record.opened(settings.device());
             // If there is no lease yet, the device is armed for a promotion that will acquire one.
-            counting =
-                    shortest(
+            timeoutSeconds =
+                    setShortestTimeout(
                             opened,
-                            left() > 0
+                            leaseRemainingNanos() > 0
                                     ? Math.max(
                                             WatchdogTimetable.TIMEOUT_MIN,
-                                            timetable.timeout(left(), 0))
+                                            timetable.timeout(leaseRemainingNanos(), 0))
                                     : timetable.longest(),
                             timetable.longest());
-            check(counting, timetable.longest(), settings);
+            check(timeoutSeconds, timetable.longest(), settings);
             feed(opened);
-            keepaliveAtNanos = time.nanos() + WatchdogTimetable.untilKeepalive(left());
+            keepaliveAtNanos = time.nanos() + WatchdogTimetable.untilKeepalive(leaseRemainingNanos());
             PlatformThreads.start("watchdog-keepalive", () -> keepFeeding(opened));
             failed = false;
             problem = "";
@@ -176,7 +176,7 @@ public final class MachineWatchdog implements Watchdog {
                     "Armed watchdog "
                             + settings.device()
                             + " with a timeout of "
-                            + counting
+                            + timeoutSeconds
                             + " s");
             if (!opened.outlivesAgent()) {
                 LOG.log(
@@ -190,7 +190,7 @@ public final class MachineWatchdog implements Watchdog {
     }
 
     /// Returns the timeout that the device has after an attempt to set one of this range.
-    private static int shortest(WatchdogDevice opened, int least, int most) throws IOException {
+    private static int setShortestTimeout(WatchdogDevice opened, int least, int most) throws IOException {
         boolean _ = opened.adjust(least, most);
         return opened.timeout();
     }
@@ -232,17 +232,17 @@ public final class MachineWatchdog implements Watchdog {
                                 : ""));
     }
 
-    private boolean isThoughtUnusable() {
-        return failed && time.nanos() - failedAtNanos < UNUSABLE.toNanos();
+    private boolean hasFailedRecently() {
+        return failed && time.nanos() - failedAtNanos < RETRY_AFTER_FAILURE.toNanos();
     }
 
     @Override
     public synchronized void keepAlive(long expiry) {
         expiryNanos = expiry;
-        if (!wanted && record.inheritedUntilNanos() != null) {
+        if (!activated && record.inheritedUntilNanos() != null) {
             // In failsafe mode, the engine continues an earlier agent's leadership without calling activate().
-            wanted = true;
-            ttl = Duration.ofSeconds(Math.max(HaTimings.TTL_MIN, Math.ceilDiv(left(), SECOND)));
+            activated = true;
+            ttl = Duration.ofSeconds(Math.max(HaTimings.TTL_MIN, Math.ceilDiv(leaseRemainingNanos(), SECOND)));
         }
         if (settings.mode() == Mode.OFF || !isSameDevice(settings)) {
             disarm();
@@ -250,7 +250,7 @@ public final class MachineWatchdog implements Watchdog {
         if (device != null) {
             restartTimer(device);
             notifyAll();
-        } else if (wanted && left() >= SECOND) {
+        } else if (activated && leaseRemainingNanos() >= SECOND) {
             arm();
             record.disarmInherited();
         }
@@ -261,7 +261,7 @@ public final class MachineWatchdog implements Watchdog {
     }
 
     @Override
-    public synchronized void engineTurns() {
+    public synchronized void onCycle() {
         if (device != null) {
             restartTimer(device);
         }
@@ -292,10 +292,10 @@ public final class MachineWatchdog implements Watchdog {
         }
         try {
             boolean restarted =
-                    counting != due
+                    timeoutSeconds != due
                             && armed.adjust(due, Math.min(left / SECOND, timetable.longest()));
             if (restarted) {
-                counting = armed.timeout();
+                timeoutSeconds = armed.timeout();
             }
             // A device that has no timeout this short may use some of the safety margin, so that it does not fire
             // before the lease guard can stop the server. A device whose timeout exceeds the whole lease is still
@@ -304,7 +304,7 @@ public final class MachineWatchdog implements Watchdog {
                     firesAtNanos - now < left - LeaseMargins.KILL.toNanos()
                             ? safetyMargin(ttl).toNanos()
                             : 0;
-            if (restarted || counting * SECOND <= left + spare || counting > timetable.longest()) {
+            if (restarted || timeoutSeconds * SECOND <= left + spare || timeoutSeconds > timetable.longest()) {
                 feed(armed);
             }
         } catch (IOException e) {
@@ -319,12 +319,12 @@ public final class MachineWatchdog implements Watchdog {
     private void feed(WatchdogDevice armed) throws IOException {
         long now = time.nanos();
         armed.keepAlive();
-        firesAtNanos = now + counting * SECOND;
+        firesAtNanos = now + timeoutSeconds * SECOND;
         record.firesAt(inUse.device(), firesAtNanos);
     }
 
     /// Returns the nanoseconds until the lease expires.
-    private long left() {
+    private long leaseRemainingNanos() {
         return expiryNanos - time.nanos();
     }
 
@@ -337,7 +337,7 @@ public final class MachineWatchdog implements Watchdog {
     /// arms the device again.
     @Override
     public synchronized void serverStopped() {
-        if (left() < SECOND) {
+        if (leaseRemainingNanos() < SECOND) {
             disarm();
             record.disarmInherited();
         }
@@ -345,7 +345,7 @@ public final class MachineWatchdog implements Watchdog {
 
     @Override
     public synchronized void disable() {
-        wanted = false;
+        activated = false;
         disarm();
         record.disarmInherited();
     }
@@ -375,7 +375,7 @@ public final class MachineWatchdog implements Watchdog {
     }
 
     private boolean isUsable() {
-        return device != null || (Files.isWritable(settings.device()) && !isThoughtUnusable());
+        return device != null || (Files.isWritable(settings.device()) && !hasFailedRecently());
     }
 
     @Override
@@ -388,7 +388,7 @@ public final class MachineWatchdog implements Watchdog {
     public synchronized void close() {
         WatchdogDevice armed = device;
         device = null;
-        wanted = false;
+        activated = false;
         notifyAll();
         if (armed != null) {
             armed.abandon();

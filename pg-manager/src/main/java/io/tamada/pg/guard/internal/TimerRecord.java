@@ -39,7 +39,7 @@ final class TimerRecord {
                 GuardFile left = GuardFile.open(path);
                 record.file = left;
                 record.inherited = left.last().armed() ? Path.of(left.device()) : null;
-                if (left.last().askAtNanos() + LeaseMargins.GUARD.toNanos() - nowNanos < 0) {
+                if (left.last().shutdownAtNanos() + LeaseMargins.GUARD.toNanos() - nowNanos < 0) {
                     // The deadline has passed without a reset of the host, so it must no longer stop a server.
                     record.disarmed();
                 }
@@ -55,7 +55,7 @@ final class TimerRecord {
     @Nullable Long inheritedUntilNanos() {
         GuardFile known = file;
         return inherited != null && known != null && known.last().armed()
-                ? known.last().askAtNanos()
+                ? known.last().shutdownAtNanos()
                 : null;
     }
 

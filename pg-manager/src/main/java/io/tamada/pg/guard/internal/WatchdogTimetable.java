@@ -23,18 +23,18 @@ record WatchdogTimetable(int longest, long margin) {
 
     /// How many of the last keepalives set the timer to the end of the lease. There are several, because one may be
     /// late.
-    private static final int LAST = 3;
+    private static final int FINAL_KEEPALIVES = 3;
 
     private static final long SECOND = 1_000_000_000L;
     private static final long LEAD = LeaseMargins.DEVICE.toNanos();
 
-    static WatchdogTimetable keeping(Duration margin, Duration ttl) {
+    static WatchdogTimetable withExplicitMargin(Duration margin, Duration ttl) {
         return new WatchdogTimetable(longest(ttl, margin.toSeconds()), 0);
     }
 
-    static WatchdogTimetable byDefault(Duration ttl) {
+    static WatchdogTimetable withDefaultMargin(Duration ttl) {
         long usual = AgentKeys.WATCHDOG_SAFETY_MARGIN.defaultValue();
-        long margin = ttl.toSeconds() - usual < LAST ? LeaseMargins.stop(ttl).toSeconds() : usual;
+        long margin = ttl.toSeconds() - usual < FINAL_KEEPALIVES ? LeaseMargins.stop(ttl).toSeconds() : usual;
         return new WatchdogTimetable(longest(ttl, margin), margin);
     }
 
@@ -47,14 +47,14 @@ record WatchdogTimetable(int longest, long margin) {
     /// @param left the nanoseconds until the lease expires
     /// @param firesIn the nanoseconds until the running timer fires
     int timeout(long left, long firesIn) {
-        if (left <= LAST * SECOND + LEAD) {
+        if (left <= FINAL_KEEPALIVES * SECOND + LEAD) {
             long seconds = Math.clamp(left / SECOND, 0, longest);
             return firesIn <= left && seconds * SECOND < firesIn - LEAD ? 0 : (int) seconds;
         }
         // Linux restarts the timer when the agent dies, so the timeout must fit into the lease at any time until the
         // next keepalive.
         long fits = (left - untilKeepalive(left)) / SECOND;
-        long withMargin = Math.max(fits + 1 - margin, Math.max(margin, LAST));
+        long withMargin = Math.max(fits + 1 - margin, Math.max(margin, FINAL_KEEPALIVES));
         return (int) Math.min(longest, Math.min(fits, withMargin));
     }
 

@@ -74,7 +74,7 @@ class ConfigFilesTest {
             MemberRole role,
             @Nullable Map<String, String> control) {
         return Parameters.of(
-                settings, new Parameters.Circumstances(version, role, null, false, control));
+                settings, new Parameters.RuntimeInputs(version, role, null, false, control));
     }
 
     private void expect(String golden, Path file) throws IOException {
@@ -86,7 +86,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void aPrimarysConfiguration() throws IOException {
+    void a_primary_gets_the_expected_configuration() throws IOException {
         ServerSettings settings =
                 settings(
                         Map.of(
@@ -121,7 +121,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void bytesInAnotherEncodingHideNothingAndAreKept() throws IOException {
+    void files_in_another_encoding_are_read_and_keep_their_bytes() throws IOException {
         ServerSettings settings = settings(Map.of());
         DataDirectory data = new DataDirectory(folder);
         ConfigFiles files = new ConfigFiles(() -> settings, data);
@@ -143,17 +143,17 @@ class ConfigFilesTest {
     }
 
     @Test
-    void accessRulesBeyondTheLimitAreUnknownAndNotAbsent() throws IOException {
+    void rules_of_an_oversized_hba_file_are_treated_as_unknown_rather_than_absent() throws IOException {
         ServerSettings settings = settings(Map.of());
         ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
         Files.writeString(files.hba(), "local all all peer\n".repeat(Input.LINES_MAX + 1));
 
-        assertThat(HbaRules.of(files.activeHba()).asks("db", "app", "10.0.0.1", false))
-                .isEqualTo(HbaRules.Answer.ADMITTED);
+        assertThat(HbaRules.of(files.activeHba()).evaluate("db", "app", "10.0.0.1", false))
+                .isEqualTo(HbaRules.HbaVerdict.ADMITTED);
     }
 
     @Test
-    void aStandbysConfiguration() throws IOException {
+    void a_standby_gets_the_expected_configuration() throws IOException {
         ServerSettings settings =
                 settings(
                         Map.of(
@@ -183,7 +183,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void recoverySettingsAmongTheParametersOfARoleApply() {
+    void recovery_settings_among_the_parameters_of_a_role_apply() {
         ServerSettings settings =
                 settings(
                         Map.of(
@@ -208,7 +208,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void whatWeWouldAddGivesWayToTheUsersValue() throws IOException {
+    void the_users_value_replaces_the_agents_default() throws IOException {
         ServerSettings settings =
                 settings(Map.of("parameters", Map.of("wal_retrieve_retry_interval", "3s")));
         ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
@@ -223,7 +223,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void beforeTwelveRecoveryHasAFileOfItsOwn() throws IOException {
+    void recovery_settings_go_to_recovery_conf_before_version_12() throws IOException {
         ServerSettings settings = settings(Map.of());
         PgVersion old = new PgVersion(110_020);
         ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
@@ -244,7 +244,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void recoverySettingsLeaveTheAutomaticFile() throws IOException {
+    void recovery_settings_are_removed_from_postgresql_auto_conf() throws IOException {
         Files.writeString(
                 folder.resolve("postgresql.auto.conf"),
                 "work_mem = '5MB'\nprimary_conninfo = 'host=elsewhere'\n");
@@ -262,7 +262,7 @@ class ConfigFilesTest {
 
     /// Whoever wrote them may have used UTF-8 or, as many an old file does, Latin-1.
     @Test
-    void otherPeoplesLinesKeepTheirBytes() throws IOException {
+    void lines_that_the_agent_did_not_write_keep_their_bytes() throws IOException {
         byte[] utf8 = "archive_command = 'cp %p /srv/größe/%f'\n".getBytes(StandardCharsets.UTF_8);
         byte[] latin1 = "# für größere Rechner\n".getBytes(StandardCharsets.ISO_8859_1);
         Path auto = Files.write(folder.resolve("postgresql.auto.conf"), utf8);
@@ -286,7 +286,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void aRemoteSourceOfSeveralHosts() {
+    void a_remote_source_may_have_several_hosts() {
         StandbyCluster remote =
                 new StandbyCluster(
                         "a.example,b.example", 5555, "slot_x", List.of(), null, null, null);
@@ -306,7 +306,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void eachHostOfARemoteSourceHasItsOwnPort() {
+    void each_host_of_a_remote_source_has_its_own_port() {
         RecoverySettings recovery = standbyLeader(Map.of("host", "a,b", "port", "5555, 5556"));
 
         assertThat(recovery.parameters().get("primary_conninfo"))
@@ -318,7 +318,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void onlyTheStreamFromTheRemoteSourceGetsTheFixedApplicationName() {
+    void only_the_stream_from_the_remote_source_gets_the_fixed_application_name() {
         Map<String, Object> source = Map.of("host", "a", "application_name", "second site");
         ServerSettings settings = settings(Map.of());
         Upstream leader = new Upstream.Member(MemberName.of("other"), "postgres://b:5432/postgres");
@@ -347,7 +347,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void hbaIsWrittenOnlyWhenItIsOurs() throws IOException {
+    void pg_hba_conf_is_written_only_if_the_agent_manages_it() throws IOException {
         ServerSettings settings = settings(Map.of("pg_hba", List.of("local all all trust")));
         ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
         Parameters own = parameters(settings, PG15, MemberRole.PRIMARY, null);
@@ -369,7 +369,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void theServerReadsTheHbaThatIsWritten() throws IOException {
+    void the_server_reads_the_hba_that_is_written() throws IOException {
         Path etc = folder.resolve("etc");
         ServerSettings settings =
                 settings(
@@ -390,7 +390,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void recoverySettingsHaveTheNamesOfTheVersion() {
+    void recovery_settings_have_the_names_of_the_version() {
         Map<String, String> given =
                 Map.of(
                         "trigger_file", "/t",
@@ -416,7 +416,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void separateFilesObeyTheUmaskAndAreNeverWidened(@TempDir Path etc) throws IOException {
+    void separate_files_obey_the_umask_and_are_never_widened(@TempDir Path etc) throws IOException {
         ServerSettings settings = settings(Map.of("config_dir", etc.toString()));
         ConfigFiles files = new ConfigFiles(() -> settings, new DataDirectory(folder));
         Parameters parameters = parameters(settings, PG15, MemberRole.PRIMARY, null);
@@ -463,7 +463,7 @@ class ConfigFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"postgresql.base.conf", "postgresql.conf"})
-    void aCloneKeepsEverySettingAndThePrivacyOfItsSource(
+    void a_clone_keeps_the_settings_and_file_modes_of_its_source(
             String name, @TempDir Path source, @TempDir Path etc) throws IOException {
         List<String> kept =
                 List.of(

@@ -38,7 +38,7 @@ class TextAtLimitTest {
     private static final String RULE = "host all \"a\",+b 10.0.0.0/8 md5 # abcdef\n";
 
     @Test
-    void worksWithTheLaunchersStackAndHeap(@TempDir Path directory) throws Exception {
+    void input_at_the_size_limit_is_parsed_within_the_launchers_stack_and_heap(@TempDir Path directory) throws Exception {
         AtLimit.run(TextAtLimitTest.class, directory);
     }
 
@@ -72,8 +72,8 @@ class TextAtLimitTest {
         AtLimit.Parser admits =
                 text -> {
                     Files.writeString(files.hba(), text);
-                    assertThat(HbaRules.of(files.activeHba()).asks("db", "app", "10.0.0.1", false))
-                            .isEqualTo(HbaRules.Answer.PASSWORD);
+                    assertThat(HbaRules.of(files.activeHba()).evaluate("db", "app", "10.0.0.1", false))
+                            .isEqualTo(HbaRules.HbaVerdict.PASSWORD);
                 };
         String frame = "host all %s\"app\" 10.0.0.0/8 md5\n";
         AtLimit.each(Input.BYTES_MAX, frame, List.of("\"a\","), admits);
@@ -85,7 +85,7 @@ class TextAtLimitTest {
                 List.of("a ", " ", ",", "\"", "#", "\\\n", "a\n"),
                 text -> {
                     Files.writeString(files.hba(), text);
-                    assertThat(HbaRules.of(files.activeHba()).wrong()).isNotEmpty();
+                    assertThat(HbaRules.of(files.activeHba()).invalidLines()).isNotEmpty();
                     assertThat(AccessLine.in(files.activeHba(), true).getFirst().compact())
                             .startsWith("host");
                 });

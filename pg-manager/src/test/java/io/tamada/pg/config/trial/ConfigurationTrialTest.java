@@ -83,21 +83,21 @@ class ConfigurationTrialTest extends ServerFixture {
     }
 
     @Test
-    void whatFailsStaysOutAndTheRestTakesEffect() throws IOException {
+    void failing_settings_are_rejected_and_the_others_take_effect() throws IOException {
         severalMistakesAtOnce(running(Map.of()));
     }
 
     @Tag("full")
     @ParameterizedTest
     @ValueSource(strings = {"9.6", "10", "11", "12", "13", "14", "16", "17", "18", "19"})
-    void onEveryVersion(String major) throws IOException {
+    void failing_settings_are_rejected_on_every_version(String major) throws IOException {
         Map<String, Object> settings = new HashMap<>(UnpackedServer.settings(major));
         severalMistakesAtOnce(running(settings));
     }
 
     @Test
     @Tag("full")
-    void hostNamesGetTheirCertificatesAndAMissingOneIsRejected() throws Exception {
+    void host_names_get_their_certificates_and_a_missing_one_is_rejected() throws Exception {
         TestServer one = running(new HashMap<>(UnpackedServer.settings("19")));
         Path file = one.data().resolve("pg_hosts.conf");
         Path key = Certificates.authority(one.data().resolve("tls")).sign("db", "localhost").key();
@@ -190,7 +190,7 @@ class ConfigurationTrialTest extends ServerFixture {
     }
 
     @Test
-    void aStartThatFailsFallsBackAndStaysSynchronous() {
+    void a_start_that_fails_falls_back_and_stays_synchronous() {
         TestServer one = running(Map.of());
         Map<String, Object> strict =
                 Map.of("synchronous_mode", true, "synchronous_mode_strict", true);
@@ -234,7 +234,7 @@ class ConfigurationTrialTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aServerThatAnotherAgentStartedFallsBackToItsRunningValues() throws IOException {
+    void a_server_that_another_agent_started_falls_back_to_its_running_values() throws IOException {
         TestServer one = running(Map.of());
         Files.delete(one.data().resolve("postgresql.started.json"));
         one.restartAgent();
@@ -250,7 +250,7 @@ class ConfigurationTrialTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aFailureWithAnotherCauseLeavesNoFallback() throws IOException {
+    void a_failure_with_another_cause_leaves_no_fallback() throws IOException {
         TestServer one = running(Map.of());
         change(one, Map.of("shared_buffers", "20MB"));
         one.succeed(FAST);
@@ -268,7 +268,7 @@ class ConfigurationTrialTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void rulesThatLockOutTheAgentOrReplicationStayOut() {
+    void rules_that_lock_out_the_agent_or_replication_are_rejected() {
         TestServer one = running(Map.of());
         String replication = "host replication all 127.0.0.1/32 md5";
         String others = "host all all 127.0.0.1/32 md5";
@@ -299,7 +299,7 @@ class ConfigurationTrialTest extends ServerFixture {
     }
 
     @Test
-    void theAgentsSocketIsProtectedWhileTheServerIsStoppedToo() {
+    void the_agents_socket_is_protected_while_the_server_is_stopped_too() {
         TestServer one = running(Map.of("use_unix_socket", true));
         String replication = "host replication all 127.0.0.1/32 md5";
         one.succeed(FAST);
@@ -326,7 +326,7 @@ class ConfigurationTrialTest extends ServerFixture {
     }
 
     @Test
-    void aCheckStandsNeitherForAnotherChangeNorForAReload() throws Exception {
+    void a_passed_check_is_not_reused_for_another_change_or_a_reload() throws Exception {
         TestServer one = running(Map.of());
         Path included = Files.writeString(folder.resolve("own.conf"), "");
         one.section.put("custom_conf", included.toString());
@@ -347,7 +347,7 @@ class ConfigurationTrialTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aRestartIsNoLongerPendingWhenTheChangeIsTakenBack() {
+    void a_restart_is_no_longer_pending_when_the_change_is_taken_back() {
         TestServer one = running(Map.of());
         change(one, Map.of("max_files_per_process", 500));
         assertThat(pending(one)).containsExactly("max_files_per_process");
@@ -364,7 +364,7 @@ class ConfigurationTrialTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aMistakeForAnotherRoleIsReportedAndARejectionEndsWithItsCause() throws IOException {
+    void a_mistake_for_another_role_is_reported_and_a_rejection_ends_with_its_cause() throws IOException {
         TestServer one = running(Map.of());
         Path library = folder.resolve("later.so");
         one.section.put(
@@ -386,7 +386,7 @@ class ConfigurationTrialTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aTrialThatHangsOrCannotWorkHoldsNothingBack() throws Exception {
+    void a_trial_that_hangs_or_cannot_run_rejects_nothing() throws Exception {
         Path mode = Files.writeString(folder.resolve("mode"), "");
         Path postgres =
                 Scripts.write(
@@ -433,7 +433,7 @@ class ConfigurationTrialTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aTrialLeavesTheFilesOfTheRunningServerAlone() throws Exception {
+    void a_trial_leaves_the_files_of_the_running_server_alone() throws Exception {
         Path pid = folder.resolve("external.pid");
         Map<String, Object> own =
                 Map.of(
@@ -480,14 +480,14 @@ class ConfigurationTrialTest extends ServerFixture {
     }
 
     @Test
-    void whatTheServerWouldRefuseIsNotWritten() throws InterruptedException {
+    void invalid_values_are_not_written() throws InterruptedException {
         refusedValues(Map.of());
     }
 
     @ParameterizedTest
     @Tag("full")
     @ValueSource(strings = {"9.6", "10", "11", "12", "14", "16", "17", "18", "19"})
-    void theSameOnOtherVersions(String major) throws InterruptedException {
+    void invalid_values_are_not_written_on_other_versions(String major) throws InterruptedException {
         refusedValues(UnpackedServer.settings(major));
     }
 
@@ -513,7 +513,7 @@ class ConfigurationTrialTest extends ServerFixture {
         Parameters wanted =
                 Parameters.of(
                         settings,
-                        new Parameters.Circumstances(
+                        new Parameters.RuntimeInputs(
                                 binaries.version(new CommandRunner()),
                                 MemberRole.PRIMARY,
                                 "\"two\"",
@@ -557,7 +557,7 @@ class ConfigurationTrialTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void binariesOfAnotherVersionCanTryTheConfiguration() throws InterruptedException {
+    void binaries_of_another_version_can_try_the_configuration() throws InterruptedException {
         Path programs = Path.of(String.valueOf(UnpackedServer.settings("18").get("bin_dir")));
         ServerSettings other = running(Map.of()).site().settings.withBinDir(programs);
         PgVersion version = new Binaries(() -> other).version(new CommandRunner());
@@ -585,7 +585,7 @@ class ConfigurationTrialTest extends ServerFixture {
     }
 
     @Test
-    void aRecoveryCommandThatCannotRunStaysOut() throws InterruptedException {
+    void a_recovery_command_that_cannot_run_is_rejected() throws InterruptedException {
         TestServer one = running(Map.of());
         one.section.put(
                 "recovery_conf",
@@ -611,7 +611,7 @@ class ConfigurationTrialTest extends ServerFixture {
 
     @Test
     @Tag("full")
-    void aLibraryThatEndsEverySessionStaysOut() {
+    void a_library_that_ends_every_session_is_rejected() {
         TestServer one = running(Map.of());
         change(one, Map.of("local_preload_libraries", "$libdir/auto_explain"));
         assertThat(alarms(one, "configuration_rejected").toString())
@@ -621,7 +621,7 @@ class ConfigurationTrialTest extends ServerFixture {
     }
 
     @Test
-    void theCheckObjectsToWhatWouldStopCommitsOrArchiving() throws InterruptedException {
+    void the_check_rejects_settings_that_would_stop_commits_or_archiving() throws InterruptedException {
         TestServer one = running(Map.of());
         one.section.put(
                 "parameters",
@@ -636,7 +636,7 @@ class ConfigurationTrialTest extends ServerFixture {
 
     /// No `hostssl` entry shows that TLS is needed.
     @Test
-    void tlsStaysOnForALoginThatRequiresIt() throws Exception {
+    void tls_stays_on_for_a_login_that_requires_it() throws Exception {
         Certificates.Signed own =
                 Certificates.authority(folder.resolve("pki")).sign("server", "127.0.0.1");
         Files.setPosixFilePermissions(own.key(), PosixFilePermissions.fromString("rw-------"));

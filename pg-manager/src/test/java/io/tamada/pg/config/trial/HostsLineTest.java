@@ -19,7 +19,7 @@ class HostsLineTest {
                     a /b /c # a comment             | a /b /c # a comment
                     include more.conf               | include more.conf
                     """)
-    void onlyRelativeFilesGetTheDataDirectory(String line, String expected) {
+    void only_relative_paths_are_resolved_against_the_data_directory(String line, String expected) {
         assertThat(HostsLine.withPathsFrom(Path.of("/data"), line)).isEqualTo(expected);
     }
 }

@@ -14,7 +14,7 @@ class LockOutsTest {
     @TempDir private Path folder;
 
     @Test
-    void turningTlsOffLocksOutALoginThatRequiresIt() {
+    void turning_tls_off_locks_out_a_login_that_requires_it() {
         HbaRules entries =
                 HbaRules.of(List.of("host all all all md5", "host replication all all md5"));
         try (TestServer server =

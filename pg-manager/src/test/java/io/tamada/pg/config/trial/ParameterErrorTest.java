@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class ParameterErrorTest {
 
     @Test
-    void aServersObjectionsAreRead() {
+    void parameter_errors_are_parsed_from_the_servers_output() {
         List<ParameterError> objections =
                 ParameterError.parse(
                         """

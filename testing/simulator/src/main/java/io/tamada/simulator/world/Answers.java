@@ -50,7 +50,7 @@ final class Answers {
                 status.tags(),
                 status.watchdogFailed(),
                 status.generation(),
-                postgres instanceof LocalPostgres.Standby standby && standby.isReplayingOwn(),
+                postgres instanceof LocalPostgres.Standby standby && standby.isReplayingLocalWal(),
                 status.lineage(),
                 status.obstacles());
     }

@@ -6,9 +6,9 @@ import io.tamada.ha.port.ArchiveNeed;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
 import io.tamada.pg.archive.ArchivePlan;
-import io.tamada.pg.archive.ArchivePlan.Answer;
-import io.tamada.pg.archive.ArchivePlan.Course;
-import io.tamada.pg.archive.ArchivePlan.Fate;
+import io.tamada.pg.archive.ArchivePlan.ArchiveLookup;
+import io.tamada.pg.archive.ArchivePlan.ClusterTimelines;
+import io.tamada.pg.archive.ArchivePlan.FileDisposition;
 import io.tamada.pg.archive.ArchivePlan.Step;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class ArchiveAgent {
             return step;
         }
 
-        default Fate fate(Fate fate) {
+        default FileDisposition fate(FileDisposition fate) {
             return fate;
         }
     }
@@ -87,7 +87,7 @@ public final class ArchiveAgent {
     }
 
     void follows() {
-        plan.follows();
+        plan.upstreamChanged();
         watch();
     }
 
@@ -123,7 +123,7 @@ public final class ArchiveAgent {
         if (data == null
                 || !data.standbySignal
                 || server.phase() == PostgresServer.Phase.DOWN
-                || !plan.watches(!data.upstream.isNone(), now())) {
+                || !plan.shouldWatch(!data.upstream.isNone(), now())) {
             watching = false;
             return;
         }
@@ -149,7 +149,7 @@ public final class ArchiveAgent {
         Archive archive = world.archive();
         if (archive != null) {
             var begun = plan.beginPromotion(need, Duration.ofNanos(archive.latencyNanos()), now());
-            begun.ordered(replayed(), now());
+            begun.promotionRequested(replayed(), now());
             promotion = begun;
             in(PROMOTION_POLL, () -> enforce(begun));
         }
@@ -209,20 +209,20 @@ public final class ArchiveAgent {
         Branch own = server.data().branch;
         for (Archive.File file : archive.unarchived(machine)) {
             var course =
-                    new Course(
+                    new ClusterTimelines(
                             own.timeline(),
                             Looks.history(own),
                             world.streaming().segmentBytes(),
                             false);
-            Fate fate = flaw.fate(ArchivePlan.fate(file.name(), false, course, Answer.NOT_ASKED));
-            if (fate instanceof Fate.Ask(String name)) {
-                Answer answer =
+            FileDisposition fate = flaw.fate(ArchivePlan.disposition(file.name(), false, course, ArchiveLookup.NOT_ASKED));
+            if (fate instanceof FileDisposition.Ask(String name)) {
+                ArchiveLookup answer =
                         archive.get(file.systemId(), name) == null
-                                ? Answer.MISSING
-                                : Answer.ARCHIVED;
-                fate = flaw.fate(ArchivePlan.fate(file.name(), false, course, answer));
+                                ? ArchiveLookup.MISSING
+                                : ArchiveLookup.ARCHIVED;
+                fate = flaw.fate(ArchivePlan.disposition(file.name(), false, course, answer));
             }
-            if (fate instanceof Fate.Deliver) {
+            if (fate instanceof FileDisposition.Deliver) {
                 world.note(machine, "archive", () -> "delivers " + file.name());
                 archive.put(file);
                 machine.oracle().delivered(server, file);

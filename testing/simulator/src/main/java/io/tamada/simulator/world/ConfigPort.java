@@ -8,7 +8,7 @@ import io.tamada.pg.action.Actions;
 import io.tamada.pg.config.ConfigPlan;
 import io.tamada.pg.config.ConfigPlan.Failure;
 import io.tamada.pg.config.ConfigPlan.Step;
-import io.tamada.pg.config.ConfigPlan.Write;
+import io.tamada.pg.config.ConfigPlan.Selection;
 import io.tamada.pg.server.StartRecord;
 import io.tamada.pg.server.StartRecord.Fallback;
 import io.tamada.pg.settings.ServerConfig;
@@ -27,12 +27,12 @@ public final class ConfigPort {
 
     /// The plan. A mutant overrides one of its methods.
     public interface Plan {
-        default Write afterTrial(
+        default Selection afterTrial(
                 ServerConfig wanted, ServerConfig accepted, @Nullable StartRecord last) {
             return ConfigPlan.afterTrial(wanted, accepted, last);
         }
 
-        default ServerConfig inEffect(Write written, PendingRestart pending) {
+        default ServerConfig inEffect(Selection written, PendingRestart pending) {
             return ConfigPlan.inEffect(written, pending);
         }
 
@@ -58,7 +58,7 @@ public final class ConfigPort {
     private @Nullable ServerConfig wanted;
 
     private ServerConfig accepted = ServerParameters.EMPTY;
-    private @Nullable Write installed;
+    private @Nullable Selection installed;
     private @Nullable ServerConfig launched;
     private boolean outdated;
 
@@ -116,7 +116,7 @@ public final class ConfigPort {
     }
 
     private void reload() {
-        Write written = write();
+        Selection written = write();
         if (written != null) {
             PendingRestart pending = server.parameters().reload(written.config());
             save(new StartRecord(plan.inEffect(written, pending), fallback()));
@@ -124,12 +124,12 @@ public final class ConfigPort {
     }
 
     /// @return null if the file keeps what it has, because nothing has been ordered
-    private @Nullable Write write() {
+    private @Nullable Selection write() {
         outdated = false;
         if (wanted == null) {
             return null;
         }
-        Write write = plan.afterTrial(wanted, accepted, record);
+        Selection write = plan.afterTrial(wanted, accepted, record);
         if (record != null && record.fallback() != null && write.fallback() == null) {
             save(new StartRecord(record.started(), null));
         }
@@ -167,7 +167,7 @@ public final class ConfigPort {
     }
 
     private TaskResult attempt(Launch launch) throws InterruptedException {
-        Write written = write();
+        Selection written = write();
         Fallback fallback = written == null ? null : written.fallback();
         if (fallback != null) {
             actions.perform(

@@ -210,20 +210,20 @@ public final class PostgresPort implements PostgresControl {
         if (!server.isHung() && !hangs && !isLockedOut()) {
             return null;
         }
-        FailedConnection.Ending ending =
+        FailedConnection.ConnectError ending =
                 server.isHung() || hangs
-                        ? FailedConnection.Ending.UNANSWERED
+                        ? FailedConnection.ConnectError.UNANSWERED
                         : server.has(Obstruction.LOGIN_REFUSED)
-                                ? FailedConnection.Ending.of("28P01")
+                                ? FailedConnection.ConnectError.of("28P01")
                                 : server.has(Obstruction.NO_FREE_CONNECTION)
-                                        ? FailedConnection.Ending.of("53300")
-                                        : FailedConnection.Ending.UNANSWERED;
+                                        ? FailedConnection.ConnectError.of("53300")
+                                        : FailedConnection.ConnectError.UNANSWERED;
         // The open sessions of a hung postmaster keep working.
         boolean busy = server.has(Obstruction.OVERLOADED);
         return new FailedConnection(
                 ending,
                 server.isHung(),
-                new FailedConnection.Since(busy && !hangs, busy || hangs, false, false));
+                new FailedConnection.SincePreviousAttempt(busy && !hangs, busy || hangs, false, false));
     }
 
     private ServerHealth health() {

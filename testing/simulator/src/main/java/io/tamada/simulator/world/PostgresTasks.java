@@ -250,7 +250,7 @@ final class PostgresTasks {
         promote.skipped()
                 .forEach(t -> data.newestTimeline = Math.max(data.newestTimeline, t.value()));
         port.completeResentSegment();
-        port.blockers().endAfter(BlockerPlan.AT_PROMOTION);
+        port.blockers().endAfter(BlockerPlan.PROMOTION_GRACE);
         port.archive().beginPromotion();
         server.promote();
         try {

@@ -15,9 +15,9 @@ public record RecordDisk(Machine machine) implements RecordStorage {
     }
 
     @Override
-    public void keep(StoredRecords records) {
+    public void save(StoredRecords records) {
         DataDirectory data = machine.postgres().disk();
-        if (data != null && data.isConsistent() && records.differsInSubstance(data.records)) {
+        if (data != null && data.isConsistent() && records.differsBeyondPositions(data.records)) {
             data.records = records;
         }
     }

@@ -2,7 +2,7 @@ package io.tamada.simulator.world;
 
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.pg.replication.CommitRelease;
-import io.tamada.pg.replication.CopyProof;
+import io.tamada.pg.replication.SlotCopyVerification;
 import io.tamada.pg.replication.SlotChanges;
 import io.tamada.pg.replication.SlotStep;
 import java.util.List;
@@ -22,7 +22,7 @@ public class ReplicationPlans {
         return SlotChanges.ofOutdatedCopies(verified, own, leaders);
     }
 
-    public boolean covers(CopyProof proof, @Nullable Integer kept, int needed) {
+    public boolean covers(SlotCopyVerification proof, @Nullable Integer kept, int needed) {
         return proof.covers(kept, needed);
     }
 

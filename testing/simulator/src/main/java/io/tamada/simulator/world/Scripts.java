@@ -31,7 +31,7 @@ final class Scripts {
     /// Takes over a server that runs already.
     void join() {
         Phase phase = machine.postgres().phase();
-        if (!callbacks.knowServer()
+        if (!callbacks.hasAnnouncedRole()
                 && (phase == Phase.PRIMARY || phase == Phase.STANDBY)
                 && machine.postgres().data().partial == null) {
             assume(phase == Phase.PRIMARY ? MemberRole.PRIMARY : MemberRole.REPLICA);

@@ -53,7 +53,7 @@ public final class Shutdowns {
         long last = start;
         long progress = start;
         boolean escalated = false;
-        while (!escalated && !exits(plan.nextLook(since(start)))) {
+        while (!escalated && !exits(plan.nextCheckIn(since(start)))) {
             progress = server.worksOnShutdown() ? now() : progress;
             List<Replication> senders = List.copyOf(server.followers());
             Long checkpoint = server.shutdownCheckpointNanos();

@@ -11,7 +11,7 @@ import io.tamada.ha.port.PostgresOrder;
 import io.tamada.ha.port.SlotPlan;
 import io.tamada.pg.action.Action;
 import io.tamada.pg.action.Actions;
-import io.tamada.pg.replication.CopyProof;
+import io.tamada.pg.replication.SlotCopyVerification;
 import io.tamada.pg.replication.SlotChanges;
 import io.tamada.pg.replication.SlotStep;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class SlotPort {
     private final Function<Upstream, @Nullable PostgresServer> reachable;
     private @Nullable ClusterSettings cluster;
     private Set<String> probed = Set.of();
-    private CopyProof proof = CopyProof.NONE;
+    private SlotCopyVerification proof = SlotCopyVerification.NONE;
     private long optionsDueNanos;
 
     SlotPort(
@@ -59,10 +59,10 @@ final class SlotPort {
     /// Returns the slots as a probe reports them.
     Map<String, SlotFacts> probe() {
         Map<String, SlotFacts> found = slots.facts();
-        proof = proof.on(Timeline.of(server.data().branch.timeline()));
+        proof = proof.onTimeline(Timeline.of(server.data().branch.timeline()));
         return cluster == null || !server.data().standbySignal
                 ? found
-                : new TreeMap<>(proof.marked(found, cluster.permanentSlots().keySet()));
+                : new TreeMap<>(proof.markUnverified(found, cluster.permanentSlots().keySet()));
     }
 
     void observe(LocalPostgres seen) {
@@ -154,7 +154,7 @@ final class SlotPort {
         }
         Integer kept = catalogXmin(leader.slots().get(order.feedbackSlot()));
         proof =
-                proof.answered(
+                proof.afterLeaderQuery(
                         order.leader(),
                         kept,
                         logical(leader).values().stream()
@@ -168,7 +168,7 @@ final class SlotPort {
                     if (needed != null
                             && !proof.verified().contains(name)
                             && plans.get().covers(proof, kept, needed)) {
-                        proof = proof.with(name);
+                        proof = proof.withVerified(name);
                         server.machine().oracle().copyVerified(server, copy, leader);
                     }
                 });
@@ -229,7 +229,7 @@ final class SlotPort {
     /// Installs copies, with their WAL, while the server is stopped.
     void install(Map<String, Slot> copies) {
         DataDirectory data = server.data();
-        proof = proof.copied(copies.keySet());
+        proof = proof.afterCopy(copies.keySet());
         copies.forEach((name, slot) -> {
             data.slots.put(name, slot.installedAt(data.recoveryPoint));
             data.oldest = Math.min(data.oldest, slot.restart());

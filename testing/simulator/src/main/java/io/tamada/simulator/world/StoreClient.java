@@ -122,7 +122,7 @@ public final class StoreClient implements KeyValueStore {
 
     /// As with a real DCS, checking the key takes a separate request.
     @Override
-    public boolean looksAfterKeysApart() {
+    public boolean checksOwnerSeparately() {
         return true;
     }
 

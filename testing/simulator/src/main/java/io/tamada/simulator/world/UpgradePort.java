@@ -5,7 +5,7 @@ import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SystemId;
 import io.tamada.ha.port.PostgresControl;
 import io.tamada.ha.port.TaskResult;
-import io.tamada.ha.port.internal.RelayedPostgres;
+import io.tamada.ha.port.internal.ForwardingPostgresControl;
 import io.tamada.ha.upgrade.LocalState;
 import io.tamada.ha.upgrade.Stage;
 import io.tamada.ha.upgrade.UpgradeControl;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs the steps of a major upgrade on a simulated host. Each can be killed between its stages,
 /// and some fail. A step that would corrupt real data leaves data that the invariants refuse to
 /// start.
-public final class UpgradePort extends RelayedPostgres implements UpgradeControl {
+public final class UpgradePort extends ForwardingPostgresControl implements UpgradeControl {
     private static final int FAILS_ONE_IN = 25;
 
     /// `pg_upgrade` continues in a later WAL segment.

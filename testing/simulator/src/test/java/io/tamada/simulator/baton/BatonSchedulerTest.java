@@ -53,12 +53,12 @@ class BatonSchedulerTest {
     }
 
     @Test
-    void sameSeedSameTrace() {
+    void same_seed_same_trace() {
         assertThat(toyRun(1)).hasSize(61).isEqualTo(toyRun(1)).isNotEqualTo(toyRun(2));
     }
 
     @Test
-    void waitingTakesVirtualTimeOnly() {
+    void waiting_takes_virtual_time_only() {
         scheduler
                 .process("p")
                 .start(
@@ -72,7 +72,7 @@ class BatonSchedulerTest {
     }
 
     @Test
-    void timeStandsStillWhileAThreadOutsideHoldsAMonitor() throws Exception {
+    void time_stands_still_while_a_thread_outside_holds_a_monitor() throws Exception {
         Object monitor = new Object();
         scheduler
                 .process("p")
@@ -96,7 +96,7 @@ class BatonSchedulerTest {
     }
 
     @Test
-    void interruptEndsAWait() {
+    void interrupt_ends_a_wait() {
         var sleeper = scheduler.process("p").start("sleeper", () -> pause(100 * SECOND));
         scheduler
                 .process("q")
@@ -120,7 +120,7 @@ class BatonSchedulerTest {
     }
 
     @Test
-    void frozenThreadsStandStillWhileTimeGoesOn() {
+    void frozen_threads_stand_still_while_time_goes_on() {
         SimProcess process = scheduler.process("p");
         process.start(
                 "t",
@@ -135,7 +135,7 @@ class BatonSchedulerTest {
     }
 
     @Test
-    void killedThreadsRunNoFinally() {
+    void killed_threads_run_no_finally() {
         SimProcess process = scheduler.process("p");
         process.start(
                 "t",
@@ -153,7 +153,7 @@ class BatonSchedulerTest {
     }
 
     @Test
-    void aDeadlockIsReported() {
+    void a_deadlock_is_reported() {
         ReentrantLock one = new ReentrantLock();
         ReentrantLock two = new ReentrantLock();
         SimProcess process = scheduler.process("p");
@@ -172,7 +172,7 @@ class BatonSchedulerTest {
     }
 
     @Test
-    void anEscapedExceptionFailsTheStep() {
+    void an_escaped_exception_fails_the_step() {
         scheduler
                 .process("p")
                 .start(
@@ -186,7 +186,7 @@ class BatonSchedulerTest {
     }
 
     @Test
-    void mailboxMergesAndTimesOutOnTheLocalClock() {
+    void mailbox_merges_and_times_out_on_the_local_clock() {
         SimClock clock = new SimClock(scheduler, 500);
         clock.runAt(0.5);
         SimMailbox mailbox = new SimMailbox(scheduler, clock);

@@ -26,7 +26,7 @@ class SimClockTest {
 
     /// A timeout by the real clock would make a run depend on the load of the host.
     @Test
-    void theWaitForAnotherLeaseRequestEndsInVirtualTime() {
+    void the_wait_for_another_lease_request_ends_in_virtual_time() {
         requestAt(0, 60);
         requestAt(1, 2);
         requestAt(4, 60);

@@ -55,7 +55,7 @@ class SweepTest {
                 "voter-and-observers/quorum/150ms/dcs-outage/none-frozen/step-(19|2.)/c.d.e/"
             })
     @Tag("slow")
-    void theSurvivorsTakeOverAtEveryStepWithoutAnExemption(String only) {
+    void the_survivors_take_over_at_every_step_without_an_exemption(String only) {
         List<Trial.Result> results = run(Variant.PRODUCTION, only).toList();
         assertThat(results)
                 .hasSizeGreaterThan(4)
@@ -73,7 +73,7 @@ class SweepTest {
         "local-commits/quorum-strict/150ms/clone/none-frozen/step-./a/, 1"
     })
     @Tag("slow")
-    void dataThatAnElectionNeedsIsNeitherRewoundNorReplaced(String only, long seed) {
+    void data_that_an_election_needs_is_neither_rewound_nor_replaced(String only, long seed) {
         assertThat(run(Variant.PRODUCTION, only, seed))
                 .isNotEmpty()
                 .allSatisfy(result ->
@@ -92,7 +92,7 @@ class SweepTest {
         "voter-leaves-failsafe, three-members/quorum-strict/0ms/primary-reboots/none-frozen, WritesResume"
     })
     @Tag("slow")
-    void aRuleThatGoesTooFarIsCaught(String mutant, String only, String invariant) {
+    void a_rule_that_goes_too_far_is_caught(String mutant, String only, String invariant) {
         assertThat(
                         run(Mutants.named(mutant), only)
                                 .flatMap(result -> Stream.ofNullable(result.violation()))
@@ -114,7 +114,7 @@ class SweepTest {
         "examples/zookeeper.yml, EXTERNAL_DCS",
         "kubernetes/base/tamada.yaml, KUBERNETES"
     })
-    void theLayoutsHaveTheSettingsOfTheShippedFiles(String file, Layout layout) throws IOException {
+    void the_layouts_have_the_settings_of_the_shipped_files(String file, Layout layout) throws IOException {
         String text = Files.readString(PROJECT.resolve("dist/src/main/dist").resolve(file));
         Map<String, String> shipped = new TreeMap<>();
         SETTING.matcher(text.substring(text.indexOf("bootstrap:")))
@@ -126,7 +126,7 @@ class SweepTest {
     }
 
     @Test
-    void theManualListsEveryExemption() throws IOException {
+    void the_manual_lists_every_exemption() throws IOException {
         String page = Files.readString(PROJECT.resolve("docs/internals/invariants.md"));
         assertThat(Exemption.values())
                 .allSatisfy(exemption -> assertThat(page).contains("`" + exemption + "`"));

@@ -90,7 +90,7 @@ class PlantedViolationsTest {
     }
 
     @Test
-    void aPromotionBesideTheSourceClusterIsSeen() {
+    void a_promotion_beside_the_source_cluster_is_seen() {
         world.observe(new StandbyClusterIsReadOnly(judgement));
         world.source().create();
         pass(2);
@@ -107,13 +107,13 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aSecondPrimaryIsSeenWhenItBegins() {
+        void a_second_primary_is_seen_when_it_begins() {
             promote(b);
             assertThat(broken()).containsExactly("OneWritablePrimary");
         }
 
         @Test
-        void aFormerPrimaryIsSeenWhenItGoesOnToAcknowledge() {
+        void a_former_primary_is_seen_when_it_goes_on_to_acknowledge() {
             commit(a, 100);
             a.machine().freeze();
             promote(b);
@@ -125,7 +125,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void oneAfterTheOtherIsFine() {
+        void one_after_the_other_is_fine() {
             commit(a, 100);
             a.crash();
             promote(b);
@@ -134,7 +134,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void nobodyGuardsInPause() {
+        void nobody_guards_in_pause() {
             judgement.pausedUntil(Long.MAX_VALUE);
             promote(b);
             commit(a, 100);
@@ -166,7 +166,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aGuardMayBeLeftArmedOnlyBesideAServerThatRuns() {
+        void a_guard_may_be_left_armed_only_beside_a_server_that_runs() {
             aIsGuarded();
             a.machine().guard().close();
             assertThat(broken()).isEmpty();
@@ -176,13 +176,13 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aHealthyPrimaryThatIsKilledByItsGuardIsSeen() {
+        void a_healthy_primary_that_is_killed_by_its_guard_is_seen() {
             theLeaseOfAEnds();
             assertThat(broken()).containsExactly("GuardIsLastResort");
         }
 
         @Test
-        void whoeverCouldNotActMayBeKilled() {
+        void whoever_could_not_act_may_be_killed() {
             excused = true;
             theLeaseOfAEnds();
             assertThat(broken()).isEmpty();
@@ -198,14 +198,14 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aCommitAcknowledgedUnderAnothersLeaseIsSeen() {
+        void a_commit_acknowledged_under_anothers_lease_is_seen() {
             store("leader", "b");
             commit(a, 100);
             assertThat(broken()).containsExactly("LeaseHonoured");
         }
 
         @Test
-        void itsHolderMayAcknowledge() {
+        void its_holder_may_acknowledge() {
             commit(a, 100);
             assertThat(broken()).isEmpty();
         }
@@ -232,7 +232,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aPromotionWithoutAnAcknowledgedCommitIsSeen() {
+        void a_promotion_without_an_acknowledged_commit_is_seen() {
             synchronous();
             onlyBHas(100);
             promote(c);
@@ -240,7 +240,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void whoHasItMayBePromoted() {
+        void who_has_it_may_be_promoted() {
             synchronous();
             onlyBHas(100);
             promote(b);
@@ -248,7 +248,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void anOperatorMayAcceptTheLoss() {
+        void an_operator_may_accept_the_loss() {
             synchronous();
             onlyBHas(100);
             judgement.lossIsAcceptedOn("c");
@@ -257,7 +257,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void anOperatorMaySwitchTheModeOffWhileNobodyLeads() {
+        void an_operator_may_switch_the_mode_off_while_nobody_leads() {
             synchronous();
             onlyBHas(100);
             store("config", "{\"synchronous_mode\": false}");
@@ -266,7 +266,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aKeyClaimedBeforeThePromotionPromisesNothingForEarlierCommits() {
+        void a_key_claimed_before_the_promotion_promises_nothing_for_earlier_commits() {
             store("config", "{\"synchronous_mode\": true}");
             onlyBHas(100);
             store("sync", "{\"leader\": \"c\"}");
@@ -275,7 +275,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aKeyClaimedBeforeThePromotionHidesNoLossFromThoseWhoWaited() {
+        void a_key_claimed_before_the_promotion_hides_no_loss_from_those_who_waited() {
             synchronous();
             onlyBHas(100);
             store("sync", "{\"leader\": \"c\"}");
@@ -284,7 +284,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aPrimaryThatStartsWithOldDataIsSeenAsWell() {
+        void a_primary_that_starts_with_old_data_is_seen_as_well() {
             synchronous();
             onlyBHas(100);
             c.stopFast();
@@ -295,7 +295,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aLaggardBeyondTheBoundIsSeen() {
+        void a_laggard_beyond_the_bound_is_seen() {
             onlyBHas(2_000_000);
             store("status", "{\"optime\": " + a.data().position() + "}");
             promote(c);
@@ -303,7 +303,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aPublishedPositionThatIsTooOldHidesNothing() {
+        void a_published_position_that_is_too_old_hides_nothing() {
             world.network().block("a", "c");
             for (int i = 0; i < 40; i++) {
                 commit(a, 60_000);
@@ -317,7 +317,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aLaggardWithinTheBoundIsFine() {
+        void a_laggard_within_the_bound_is_fine() {
             onlyBHas(500_000);
             store("status", "{\"optime\": " + a.data().position() + "}");
             promote(c);
@@ -349,27 +349,27 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aTimelineWrittenTwiceIsSeen() {
+        void a_timeline_written_twice_is_seen() {
             bothPromotedFromOnePosition(60);
             assertThat(broken()).containsExactly("TimelineGrows");
         }
 
         @Test
-        void aTimelineThatThePublishedHistoryNamesIsNotWrittenAgain() {
+        void a_timeline_that_the_published_history_names_is_not_written_again() {
             store("history", "[[1, " + a.data().position() + ", \"no recovery target\"]]");
             bothPromotedFromOnePosition(0);
             assertThat(broken()).containsExactly("TimelineGrows");
         }
 
         @Test
-        void aTimelineOfAMomentThatNobodyKnewOfMayBeWrittenAgain() {
+        void a_timeline_of_a_moment_that_nobody_knew_of_may_be_written_again() {
             bothPromotedFromOnePosition(0);
             assertThat(broken()).isEmpty();
         }
 
         /// c leads from before a commit that b has: b is outside of the history from then on.
         @Test
-        void aBranchOutsideTheHistoryIsSeenWhenItIsPromoted() {
+        void a_branch_outside_the_history_is_seen_when_it_is_promoted() {
             world.observe(new NoConfirmedCommitLost(judgement));
             world.network().block("a", "c");
             commit(a, 100);
@@ -386,7 +386,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aStreamOfAnotherLogOfTheSameNumberIsSeen() {
+        void a_stream_of_another_log_of_the_same_number_is_seen() {
             a.crash();
             pass(1);
             promote(b);
@@ -402,7 +402,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void oneLeaderAfterTheOtherIsFine() {
+        void one_leader_after_the_other_is_fine() {
             commit(a, 100);
             a.crash();
             pass(1);
@@ -429,7 +429,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void writesForAnotherClusterAreSeen() {
+        void writes_for_another_cluster_are_seen() {
             a.crash();
             b.crash();
             pass(1);
@@ -442,25 +442,25 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void theLossOfTheClustersNameIsSeen() {
+        void the_loss_of_the_clusters_name_is_seen() {
             world.store().remove("initialize", Precondition.whatever());
             assertThat(broken()).containsExactly("OneBootstrap");
         }
 
         @Test
-        void aSecondBirthThatBeginsIsSeen() {
+        void a_second_birth_that_begins_is_seen() {
             store("initialize", "");
             assertThat(broken()).containsExactly("OneBootstrap");
         }
 
         @Test
-        void theNameMayBeWrittenAgain() {
+        void the_name_may_be_written_again() {
             store("initialize", "7000000000001");
             assertThat(broken()).isEmpty();
         }
 
         @Test
-        void aFailoverIsNoBirth() {
+        void a_failover_is_no_birth() {
             a.crash();
             promote(b);
             commit(b, 100);
@@ -487,20 +487,20 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aPromotionOfWhoMustNotLeadIsSeen() {
+        void a_promotion_of_who_must_not_lead_is_seen() {
             promote(b);
             assertThat(broken()).containsExactly("NofailoverHonoured");
         }
 
         @Test
-        void noOperatorChangesThat() {
+        void no_operator_changes_that() {
             judgement.lossIsAcceptedOn("b");
             promote(b);
             assertThat(broken()).containsExactly("NofailoverHonoured");
         }
 
         @Test
-        void theOthersMayLead() {
+        void the_others_may_lead() {
             promote(c);
             assertThat(broken()).isEmpty();
         }
@@ -521,14 +521,14 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void dataThatNobodyGaveUpIsMissed() {
+        void data_that_nobody_gave_up_is_missed() {
             watched(false);
             removeFrom(c);
             assertThat(broken()).containsExactly("NothingDeletedWithoutReason");
         }
 
         @Test
-        void anOperatorMayGiveItUp() {
+        void an_operator_may_give_it_up() {
             watched(false);
             judgement.wipeIsAcceptedOn("c");
             removeFrom(c);
@@ -536,7 +536,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void theLastCopyOfACommitIsMissedWhateverTheOptionsSay() {
+        void the_last_copy_of_a_commit_is_missed_whatever_the_options_say() {
             watched(true);
             world.network().block("a", "b");
             world.network().block("a", "c");
@@ -546,7 +546,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aCopyThatOthersHaveMayGo() {
+        void a_copy_that_others_have_may_go() {
             watched(true);
             commit(a, 100);
             removeFrom(a);
@@ -554,7 +554,7 @@ class PlantedViolationsTest {
         }
 
         @Test
-        void aBootstrapIsNotDiscardedUnderALeader() {
+        void a_bootstrap_is_not_discarded_under_a_leader() {
             watched(true);
             c.crash();
             pass(1);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class SyncNamesTest {
 
     @Test
-    void readsTheFormsThatPostgresKnows() {
+    void reads_the_forms_that_postgres_knows() {
         assertThat(SyncNames.parse("").isNobody()).isTrue();
         assertThat(SyncNames.parse("n1")).isEqualTo(new SyncNames(false, 1, List.of("n1")));
         assertThat(SyncNames.parse("2 (n1,\"n-2\")"))
@@ -21,7 +21,7 @@ class SyncNamesTest {
     }
 
     @Test
-    void comparesNamesWithoutRegardToCase() {
+    void compares_names_without_regard_to_case() {
         assertThat(SyncNames.parse("ANY 1 (A,b)").priority("a")).isEqualTo(1);
         assertThat(SyncNames.parse("a, b").priority("c")).isZero();
     }

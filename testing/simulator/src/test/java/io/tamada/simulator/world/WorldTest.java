@@ -54,7 +54,7 @@ class WorldTest {
     }
 
     @Test
-    void standbysStreamWhatThePrimaryWrites() {
+    void standbys_stream_what_the_primary_writes() {
         assertThat(b.isStreaming()).isTrue();
         commit(a);
         pass(1);
@@ -64,7 +64,7 @@ class WorldTest {
     }
 
     @Test
-    void aSynchronousCommitWaitsForItsStandby() {
+    void a_synchronous_commit_waits_for_its_standby() {
         a.setSynchronousStandbys("b");
         pass(1);
         world.network().block("a", "b");
@@ -77,7 +77,7 @@ class WorldTest {
     }
 
     @Test
-    void anyOfTheQuorumReleasesACommit() {
+    void any_of_the_quorum_releases_a_commit() {
         a.setSynchronousStandbys("ANY 1 (b,c)");
         pass(1);
         world.network().block("b", "a");
@@ -92,7 +92,7 @@ class WorldTest {
     }
 
     @Test
-    void aWaitingCommitIsDroppedByAStop() {
+    void a_waiting_commit_is_dropped_by_a_stop() {
         a.setSynchronousStandbys("nobody");
         pass(1);
         commit(a);
@@ -105,7 +105,7 @@ class WorldTest {
     }
 
     @Test
-    void afterAFailoverTheOldPrimaryHasDiverged() {
+    void after_a_failover_the_old_primary_has_diverged() {
         world.network().block("a", "b");
         world.network().block("a", "c");
         commit(a);
@@ -129,7 +129,7 @@ class WorldTest {
     }
 
     @Test
-    void twoPromotionsAtOnePositionAreToldApart() {
+    void two_promotions_at_one_position_are_told_apart() {
         a.crash();
         pass(1);
         b.promote();
@@ -145,7 +145,7 @@ class WorldTest {
     }
 
     @Test
-    void aDeadMachineKeepsItsDisk() {
+    void a_dead_machine_keeps_its_disk() {
         long position = b.data().position;
         b.machine().powerOff();
         pass(60);
@@ -165,7 +165,7 @@ class WorldTest {
     }
 
     @Test
-    void theGuardStopsAServerWhoseLeaseRunsOut() {
+    void the_guard_stops_a_server_whose_lease_runs_out() {
         guard(a);
         pass(9);
         assertThat(a.phase()).isEqualTo(Phase.PRIMARY);
@@ -174,7 +174,7 @@ class WorldTest {
     }
 
     @Test
-    void aThawedMachineIsGuardedBeforeItAnswersAnybody() {
+    void a_thawed_machine_is_guarded_before_it_answers_anybody() {
         guard(a);
         a.machine().freeze();
         pass(60);

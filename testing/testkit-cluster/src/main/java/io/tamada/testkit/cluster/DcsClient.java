@@ -34,7 +34,7 @@ final class DcsClient implements KeyValueStore {
     static final String ABSENT = "absent";
     static final String WHATEVER = "whatever";
 
-    private static final TimeSource TIME = new SystemTime.Brief();
+    private static final TimeSource TIME = new SystemTime.WithoutSuspendTime();
     private static final Duration RECONNECT_PAUSE = Duration.ofMillis(200);
     private static final int WATCH_CONNECT_MILLIS = 5000;
 

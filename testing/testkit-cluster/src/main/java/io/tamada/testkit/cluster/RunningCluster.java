@@ -200,7 +200,7 @@ final class RunningCluster implements AutoCloseable {
     }
 
     private static Deadline soon() {
-        return Deadline.after(new SystemTime.Brief(), DCS_TIMEOUT);
+        return Deadline.after(new SystemTime.WithoutSuspendTime(), DCS_TIMEOUT);
     }
 
     /// Waits for a member, but not if a process of the cluster has ended by itself.

@@ -35,12 +35,12 @@ class ClusterStartTest {
 
     @ParameterizedTest
     @CsvSource({"work_mem, plenty", "work_men, 1MB", "port, 5999"})
-    void aParameterThatTakesNoEffectFailsTheStart(String name, String value) {
+    void a_parameter_that_takes_no_effect_fails_the_start(String name, String value) {
         assertRefused(ONE.withParameter(name, value), name);
     }
 
     @Test
-    void anErrorInAScriptFailsTheStartWithItsLine() throws IOException {
+    void an_error_in_a_script_fails_the_start_with_its_line() throws IOException {
         Path first = Files.writeString(directory.resolve("first.sql"), "CREATE TABLE t (n int);");
         Path second =
                 Files.writeString(directory.resolve("second.sql"), "TABLE t;\nTABLE missing;\n");
@@ -48,14 +48,14 @@ class ClusterStartTest {
     }
 
     @Test
-    void missingFilesAreNamed() {
+    void missing_files_are_named() {
         assertRefused(ONE.withInitScript("none.sql"), "none.sql is not on the class path");
         assertRefused(ONE.withInitScript(directory.resolve("none.sql")), "none.sql does not exist");
         assertRefused(ONE.withBinaries(directory), "no initdb in " + directory);
     }
 
     @Test
-    void aClusterThatIsNotStartedHasNoUrl() {
+    void a_cluster_that_is_not_started_has_no_url() {
         assertThatIllegalStateException()
                 .isThrownBy(ONE::tamadaUrl)
                 .withMessageContaining("static");
@@ -64,7 +64,7 @@ class ClusterStartTest {
     /// Its `initdb` differs from that of later versions.
     @Test
     @Tag("full")
-    void theOldestVersionReplicates() throws SQLException {
+    void the_oldest_version_replicates() throws SQLException {
         Path binaries =
                 Path.of(
                         System.getenv().getOrDefault("TAMADA_SERVERS", ""),
@@ -77,7 +77,7 @@ class ClusterStartTest {
     }
 
     @Test
-    void theChosenBinariesRun() throws Exception {
+    void the_chosen_binaries_run() throws Exception {
         Path real = PostgresPrograms.directory(null);
         try (Stream<Path> programs = Files.list(real)) {
             for (Path program : programs.toList()) {

@@ -37,7 +37,7 @@ class ConfiguredClusterTest {
     }
 
     @Test
-    void everyMemberHasTheParametersAndTheSchema() throws SQLException {
+    void every_member_has_the_parameters_and_the_schema() throws SQLException {
         for (Member member : CLUSTER.members()) {
             String url = Sql.url(member);
             assertThat(Sql.run(url, "SHOW work_mem")).isEqualTo("7MB");
@@ -51,13 +51,13 @@ class ConfiguredClusterTest {
     }
 
     @Test
-    void theApplicationOwnsTheSchemaButIsNoSuperuser() throws SQLException {
+    void the_application_owns_the_schema_but_is_no_superuser() throws SQLException {
         assertThat(Sql.run(CLUSTER.tamadaUrl(), "SHOW is_superuser")).isEqualTo("off");
         assertThat(Sql.run(CLUSTER.tamadaUrl(), "ALTER TABLE products ADD price int")).isEmpty();
     }
 
     @Test
-    void aFrozenPrimaryHangsIsReplacedAndRejoins() throws SQLException {
+    void a_frozen_primary_hangs_is_replaced_and_rejoins() throws SQLException {
         Member frozen = CLUSTER.primary();
         Sql.run(CLUSTER.tamadaUrl(), "INSERT INTO products VALUES ('before')");
         try (Connection open = DriverManager.getConnection(Sql.url(frozen));
@@ -87,7 +87,7 @@ class ConfiguredClusterTest {
     }
 
     @Test
-    void theClientSeesAndChangesTheCluster() {
+    void the_client_sees_and_changes_the_cluster() {
         try (ClusterClient client = CLUSTER.openClient()) {
             assertThat(client.members()).hasSize(2);
             var _ = client.editConfig(Map.of("postgresql.parameters.lock_timeout", "9s"));

@@ -25,7 +25,7 @@ class PostgresClusterTest {
     static final PostgresCluster CLUSTER = PostgresCluster.ofMembers(3).synchronous();
 
     @Test
-    void writesGoOnWhenThePrimaryIsLostAndWhenItsRoleMoves() throws SQLException {
+    void writes_go_on_when_the_primary_is_lost_and_when_its_role_moves() throws SQLException {
         execute("CREATE TABLE orders (n int)");
         execute("INSERT INTO orders VALUES (1)");
 
@@ -52,7 +52,7 @@ class PostgresClusterTest {
     @Nested
     class TheApplication {
         @Test
-        void ownsItsDatabase() throws SQLException {
+        void owns_its_database() throws SQLException {
             assertThat(execute(CLUSTER.applicationUrl(), "CREATE TABLE items (n int)")).isTrue();
         }
     }
@@ -60,7 +60,7 @@ class PostgresClusterTest {
     @Nested
     class TheSuperuser {
         @Test
-        void isTheOnlyOneWhoCreatesUsers() throws SQLException {
+        void is_the_only_one_who_creates_users() throws SQLException {
             assertThatThrownBy(() -> execute(CLUSTER.applicationUrl(), "CREATE USER other"))
                     .hasMessageContaining("permission denied");
             assertThat(execute("CREATE USER other")).isTrue();
@@ -68,7 +68,7 @@ class PostgresClusterTest {
     }
 
     @Test
-    void aClusterHasAtLeastOneMember() {
+    void a_cluster_has_at_least_one_member() {
         assertThatThrownBy(() -> PostgresCluster.ofMembers(0)).hasMessageContaining("1 to 9");
     }
 

@@ -20,7 +20,7 @@ class SharedClusterTest {
         static final PostgresCluster CLUSTER = PostgresCluster.ofMembers(1).shared().asynchronous();
 
         @Test
-        void theRowsOfEarlierClassesAreStillThere() throws SQLException {
+        void the_rows_of_earlier_classes_are_still_there() throws SQLException {
             Sql.run(CLUSTER.tamadaUrl(), "CREATE TABLE IF NOT EXISTS visits (n int)");
             Sql.run(CLUSTER.tamadaUrl(), "INSERT INTO visits VALUES (1)");
 

@@ -23,7 +23,7 @@ class TestJvmTest {
     @TempDir private Path directory;
 
     @Test
-    void itPrintsNothingAndLeavesNothingEvenIfTheJvmIsKilled() throws Exception {
+    void it_prints_nothing_and_leaves_nothing_even_if_the_jvm_is_killed() throws Exception {
         assertQuietAndClean(List.of(), "schema.sql");
     }
 
@@ -31,7 +31,7 @@ class TestJvmTest {
     /// resources of the tests into one, and leaves the test kit on the class path. Its temporary
     /// directory can be deep in the project.
     @Test
-    void itAlsoDoesSoInTheBuildOfAModularApplication() throws Exception {
+    void it_also_does_so_in_the_build_of_a_modular_application() throws Exception {
         Path resources = directory.resolve("test resources");
         Files.copy(
                 Path.of("src/test/resources/schema.sql"),
@@ -54,7 +54,7 @@ class TestJvmTest {
     /// The JVM is root in a user namespace, in which `nobody` is a subordinate ID. Like root's
     /// home, its temporary directory is closed to other users.
     @Test
-    void itAlsoDoesSoAsRoot() throws Exception {
+    void it_also_does_so_as_root() throws Exception {
         List<String> asRoot =
                 List.of(
                         "sh",

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Opens a tool's connection to a DCS, with the default timings.
 public final class Connections {
 
-    private static final TimeSource TIME = new SystemTime.Brief();
+    private static final TimeSource TIME = new SystemTime.WithoutSuspendTime();
 
     private Connections() {}
 

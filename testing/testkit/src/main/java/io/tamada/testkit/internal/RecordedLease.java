@@ -22,7 +22,7 @@ final class RecordedLease {
     static HeldLease of(LeaseGrant grant, long edgeNanos) {
         Clock clock = new Clock();
         LeaseKeeper keeper = new LeaseKeeper(granting(grant), clock, grant.ttl());
-        clock.nanos = edgeNanos - acquired(keeper, grant, clock).edgeNanos();
+        clock.nanos = edgeNanos - acquired(keeper, grant, clock).expiryNanos();
         return acquired(keeper, grant, clock);
     }
 

@@ -155,7 +155,7 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void fromNothingToAPrimaryAndAStreamingStandby() {
+    void from_nothing_to_a_primary_and_a_streaming_standby() {
         assertThat(look("a")).isInstanceOf(LocalPostgres.NoData.class);
         bootstrap("a", "b");
         assertThat(look("a").mayAcceptWrites()).isTrue();
@@ -163,7 +163,7 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void aStandbyLetsGoAndComesBack() throws InterruptedException {
+    void a_standby_lets_go_and_comes_back() throws InterruptedException {
         bootstrap("a", "b");
         assertThat(apply("b", new PostgresOrder.Follow(Upstream.none(), false)))
                 .isEqualTo(OrderResult.DONE);
@@ -175,7 +175,7 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void aRecheckShowsNewWalButNoPositionOfAnotherRoleOrTimeline() throws InterruptedException {
+    void a_recheck_shows_new_wal_but_no_position_of_another_role_or_timeline() throws InterruptedException {
         bootstrap("a", "b");
         var seen = (LocalPostgres.Standby) look("b");
         var primary = (LocalPostgres.Primary) look("a");
@@ -222,7 +222,7 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void aCleanHandOverLosesNothing() throws InterruptedException {
+    void a_clean_hand_over_loses_nothing() throws InterruptedException {
         bootstrap("a", "b");
         world().write("a");
         succeed("a", new PostgresTask.Stop(Mode.FAST, true, null, Reason.SWITCHOVER));
@@ -237,7 +237,7 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void aCrashIsToldAndSeen() {
+    void a_crash_is_told_and_seen() {
         bootstrap("a", "b");
         look("a");
         AtomicBoolean told = new AtomicBoolean();
@@ -254,7 +254,7 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void dataIsKeptWhenThereIsNobodyToCopyFrom() {
+    void data_is_kept_when_there_is_nobody_to_copy_from() {
         bootstrap("a", "b");
         world().crash("a");
         PostgresTask copy = new PostgresTask.Reinitialize(world().upstream("a"), false);
@@ -263,7 +263,7 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void aFencedServerIsDownForCertain() {
+    void a_fenced_server_is_down_for_certain() {
         bootstrap("a", "b");
         assertThat(world().member("a").fence(world().soon())).isTrue();
         assertThat(look("a")).matches(s -> s instanceof LocalPostgres.Stopped d && !d.crashed());
@@ -333,7 +333,7 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void aDivergedStandbyConfirmsCommitsThatItLacksEvenAfterItHasLeft()
+    void a_diverged_standby_confirms_commits_that_it_lacks_even_after_it_has_left()
             throws InterruptedException {
         bootstrap("a", "b");
         world().write("a");
@@ -355,7 +355,7 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void aStandbyKeepsItsStreamAndConfirmsCommitsUntilItHasReplayedThem()
+    void a_standby_keeps_its_stream_and_confirms_commits_until_it_has_replayed_them()
             throws InterruptedException {
         bootstrap("a", "b");
         holdReplay("a", "b");
@@ -372,7 +372,7 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void aStandbyOpensNoStreamUntilItHasReplayedItsWalAndHasItsSlot() throws InterruptedException {
+    void a_standby_opens_no_stream_until_it_has_replayed_its_wal_and_has_its_slot() throws InterruptedException {
         bootstrap("a", "b");
         join("a", "c");
         holdReplay("a", "c");
@@ -396,7 +396,7 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void aPromotionReplaysAllWalDespiteAQuery() throws InterruptedException {
+    void a_promotion_replays_all_wal_despite_a_query() throws InterruptedException {
         bootstrap("a", "b");
         holdReplay("a", "b");
         stop("a");
@@ -406,7 +406,7 @@ public abstract class PostgresContract {
     }
 
     @Test
-    void walPastTheForkPointCountsBeforeItIsReplayed() throws InterruptedException {
+    void wal_past_the_fork_point_counts_before_it_is_replayed() throws InterruptedException {
         bootstrap("a", "b");
         join("a", "c");
         holdReplay("a", "c");
@@ -420,12 +420,12 @@ public abstract class PostgresContract {
         assertThat(compare("c", "b")).isInstanceOf(Divergence.Undecided.class);
 
         succeed("c", new PostgresTask.StartStandby(Upstream.none(), false, TIMEOUT));
-        await("c", s -> s instanceof LocalPostgres.Standby c && !c.isReplayingOwn());
+        await("c", s -> s instanceof LocalPostgres.Standby c && !c.isReplayingLocalWal());
         assertThat(compare("c", "b")).isInstanceOf(Divergence.Diverged.class);
     }
 
     @Test
-    void aSegmentThatWasSentAgainInPartHidesNoWalFromAStartOrAPromotion()
+    void a_segment_that_was_sent_again_in_part_hides_no_wal_from_a_start_or_a_promotion()
             throws InterruptedException {
         bootstrap("a", "b");
         join("a", "c");
@@ -441,7 +441,7 @@ public abstract class PostgresContract {
 
         assertThat(world().member("c").fence(world().soon())).isTrue();
         succeed("c", new PostgresTask.StartStandby(Upstream.none(), false, TIMEOUT));
-        await("c", s -> s instanceof LocalPostgres.Standby c && !c.isReplayingOwn());
+        await("c", s -> s instanceof LocalPostgres.Standby c && !c.isReplayingLocalWal());
         assertThat(standby("c").position()).isGreaterThan(end);
 
         succeed("a", new PostgresTask.Promote(lease(true), TIMEOUT, List.of(Timeline.of(2))));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class ReportTest {
 
     @Test
-    void allowedLossesAreCountedApartFromViolations() {
+    void allowed_losses_are_counted_apart_from_violations() {
         List<Loss> lost =
                 List.of(Loss.DISCARDED, Loss.VIOLATION, Loss.ASYNCHRONOUS, Loss.DISCARDED);
         assertThat(Report.losses(lost))
@@ -18,7 +18,7 @@ class ReportTest {
     }
 
     @Test
-    void aRunWithoutLossSaysSo() {
+    void a_run_without_loss_says_so() {
         assertThat(Report.losses(List.of())).allMatch(line -> line.endsWith(": 0"));
     }
 }

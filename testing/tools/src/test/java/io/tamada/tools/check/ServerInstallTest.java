@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ServerInstallTest {
 
     @Test
-    void aCacheThatIsNotWritableIsNamedAndNothingIsUnpacked(@TempDir Path cache, @TempDir Path work)
+    void a_cache_that_is_not_writable_is_named_and_nothing_is_unpacked(@TempDir Path cache, @TempDir Path work)
             throws Exception {
         Files.setPosixFilePermissions(cache, PosixFilePermissions.fromString("r-x------"));
         assumeFalse(Files.isWritable(cache), "root can write to every directory");

@@ -26,7 +26,7 @@ class TestReportTest {
     }
 
     @Test
-    void aPartFailsIfAllItsTestsWereSkipped() throws Exception {
+    void a_part_fails_if_all_its_tests_were_skipped() throws Exception {
         TestReport report = report(SKIPPED);
         assertThat(report.passed()).isFalse();
         assertThat(report.notes())
@@ -35,17 +35,17 @@ class TestReportTest {
     }
 
     @Test
-    void eachClassHasItsTime() throws Exception {
+    void each_class_has_its_time() throws Exception {
         assertThat(report(PASSED).times()).containsExactly("62 OneTest");
     }
 
     @Test
-    void aPartPassesIfOnlySomeTestsWereSkipped() throws Exception {
+    void a_part_passes_if_only_some_tests_were_skipped() throws Exception {
         assertThat(report(PASSED + SKIPPED).passed()).isTrue();
     }
 
     @Test
-    void aPartFailsIfATestFailedOrThereWasNone() throws Exception {
+    void a_part_fails_if_a_test_failed_or_there_was_none() throws Exception {
         assertThat(report(PASSED + FAILED).passed()).isFalse();
         assertThat(TestReport.of(List.of()).passed()).isFalse();
     }

@@ -38,7 +38,7 @@ public final class Ballot {
     public record Blocked(Veto veto, String why) implements Result {}
 
     private final Eligibility rules;
-    private final Race race;
+    private final ElectionConditions race;
     private final Map<MemberName, List<Objection>> objections = new TreeMap<>();
     private final List<Contender> all = new ArrayList<>();
     private final Quorum quorum;
@@ -48,7 +48,7 @@ public final class Ballot {
             Collection<MemberName> members,
             Function<MemberName, PeerAnswer> answers,
             Set<Reason> waived,
-            Race race) {
+            ElectionConditions race) {
         this.rules = rules;
         this.race = race;
         for (MemberName name : members.stream().sorted().distinct().toList()) {
@@ -78,7 +78,7 @@ public final class Ballot {
             Eligibility rules,
             Collection<MemberName> members,
             Function<MemberName, PeerAnswer> answers,
-            Race race) {
+            ElectionConditions race) {
         Set<Reason> waived =
                 rules.needsQuorum()
                         ? Set.of(Reason.NO_WAL, Reason.NOT_SYNCHRONOUS)
@@ -95,7 +95,7 @@ public final class Ballot {
             Function<MemberName, PeerAnswer> answers,
             Set<Reason> waived) {
         return new Ballot(
-                rules, members, answers, waived, new Race(false, rules.view().leaderName(), null));
+                rules, members, answers, waived, new ElectionConditions(false, rules.view().leaderName(), null));
     }
 
     /// Returns the reasons why a member may not be promoted, not counting missing votes; empty for a candidate.
@@ -117,7 +117,7 @@ public final class Ballot {
     public boolean canBeConfirmed(MemberName name) {
         return !rules.needsQuorum()
                 || voters() > rules.view().sync().value().quorum()
-                || quorum.ledLast(contender(name));
+                || quorum.isLastLeaderWithAllWal(contender(name));
     }
 
     /// Returns the winners, or why there are none.
@@ -133,7 +133,7 @@ public final class Ballot {
         }
         List<Contender> best = best();
         if (best.isEmpty()) {
-            return new Blocked(Veto.TOO_FEW_VOTES, quorum.shortfall(candidates.getFirst()));
+            return new Blocked(Veto.TOO_FEW_VOTES, quorum.describeMissingVotes(candidates.getFirst()));
         }
         List<Contender> winners = best.stream().filter(c -> veto(c) == null).toList();
         return winners.isEmpty()
@@ -221,7 +221,7 @@ public final class Ballot {
     }
 
     /// Returns why a member that has responded does not win; null if it does.
-    public @Nullable String against(MemberName name) {
+    public @Nullable String whyNotWinner(MemberName name) {
         Contender me = contender(name);
         if (!me.isCandidate()) {
             return "this member " + me.objections().getFirst().sentence();
@@ -232,15 +232,15 @@ public final class Ballot {
             case Winners(var names)
                     when quorum.confirms(me)
                             || contender(names.getFirst()).position().isAfter(me.position()) ->
-                    standing(names.getFirst(), name);
-            case Winners _, Blocked _ -> quorum.shortfall(me);
+                    describe(names.getFirst(), name);
+            case Winners _, Blocked _ -> quorum.describeMissingVotes(me);
         };
     }
 
     /// Describes, for the log, how another member compares with `me`, which must have responded.
-    public String standing(MemberName other, MemberName me) {
+    public String describe(MemberName other, MemberName me) {
         return all.stream().anyMatch(c -> c.name().equals(other))
-                ? Standing.of(rules, race, contender(other), contender(me))
+                ? PeerComparison.of(rules, race, contender(other), contender(me))
                 : other + " " + objections(other).getFirst().sentence();
     }
 
@@ -305,7 +305,7 @@ public final class Ballot {
     /// promotion may be the reason.
     private static boolean showsOutdatedDcs(Eligibility rules, Contender holder) {
         Answered a = holder.answer();
-        return !Timelines.isAnnounced(rules.view(), holder.wal().timeline())
+        return !Timelines.isKnownToDcs(rules.view(), holder.wal().timeline())
                 && !a.hasDiverged()
                 && (a.lineage().isKnown() || !a.watchdogFailed())
                 && (rules.isSynchronous() || !holder.has(Reason.NOFAILOVER));

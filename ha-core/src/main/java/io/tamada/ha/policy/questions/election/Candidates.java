@@ -14,7 +14,7 @@ import io.tamada.ha.model.PeerAnswer.Answered;
 import io.tamada.ha.model.PeerAnswer.Silent;
 import io.tamada.ha.model.PromotionObstacle;
 import io.tamada.ha.model.SyncState;
-import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.DecisionInput;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
@@ -32,11 +32,11 @@ public final class Candidates {
 
     /// Returns all other members that have a REST API URL: current members, members at the time of
     /// the last leader, failsafe members, and those in a record that is newer than the DCS.
-    public static Map<MemberName, Peer> allKnownPeers(Knowledge k, ClusterView view) {
+    public static Map<MemberName, Peer> allKnownPeers(DecisionInput k, ClusterView view) {
         Map<MemberName, Peer> peers = new TreeMap<>();
         ClusterView stored = k.seen().view();
         if (stored != null && k.memory().cluster().known().contradicts(stored)) {
-            peers.putAll(remembered(k));
+            peers.putAll(recordedPeers(k));
         }
         FailsafeList list = view.failsafe().value();
         list.members().forEach((name, url) -> peers.put(name, new Peer(name, url)));
@@ -50,7 +50,7 @@ public final class Candidates {
     }
 
     /// Returns the other members in the cluster record whose addresses are known. They include the current members.
-    public static Map<MemberName, Peer> remembered(Knowledge k) {
+    public static Map<MemberName, Peer> recordedPeers(DecisionInput k) {
         Map<MemberName, Peer> peers = new TreeMap<>();
         k.memory()
                 .cluster()
@@ -89,31 +89,31 @@ public final class Candidates {
                 .toList();
     }
 
-    public static Eligibility eligibility(Knowledge k, ClusterView view) {
+    public static Eligibility eligibility(DecisionInput k, ClusterView view) {
         return Eligibility.of(view, k.seen().settings());
     }
 
-    public static boolean syncActive(Knowledge k, ClusterView view) {
+    public static boolean isSyncActive(DecisionInput k, ClusterView view) {
         return eligibility(k, view).isSynchronous();
     }
 
-    public static boolean quorumActive(Knowledge k, ClusterView view) {
+    public static boolean isQuorumActive(DecisionInput k, ClusterView view) {
         return eligibility(k, view).needsQuorum();
     }
 
     /// Returns the status that a member has reported. For the local member, this is the status that it would send to a
     /// peer. A peer without a member key is treated as unable to reach the DCS, even if it does not report that.
-    public static PeerAnswer answerOf(Knowledge k, MemberName name) {
+    public static PeerAnswer answerOf(DecisionInput k, MemberName name) {
         if (name.equals(k.me()) && k.seen().postgres() instanceof LocalPostgres.Standby own) {
-            Set<PromotionObstacle> obstacles = Obstacles.of(k.seen(), k.memory());
+            Set<PromotionObstacle> obstacles = PromotionObstacles.of(k.seen(), k.memory());
             return new Answered(
                     true,
                     own.position(),
                     own.timeline(),
                     k.tags(),
-                    Obstacles.exclude(obstacles),
+                    PromotionObstacles.reportAsWatchdogFailed(obstacles),
                     null,
-                    own.isReplayingOwn(),
+                    own.isReplayingLocalWal(),
                     k.seen().data().lineage(),
                     obstacles);
         }
@@ -139,7 +139,7 @@ public final class Candidates {
     ///
     /// @param atLeast the required position; null to apply the lag limit relative to `mine`
     public static Ballot successors(
-            Knowledge k,
+            DecisionInput k,
             ClusterView view,
             Collection<Peer> peers,
             Lsn mine,
@@ -153,7 +153,7 @@ public final class Candidates {
                         : 0;
         // The caller has chosen the peers by `/sync`, and knows whether a stream is needed.
         return Ballot.succession(
-                eligibility(k, view).toReplace(position, lag, own, k.seen().data().lineage()),
+                eligibility(k, view).againstRunningLeader(position, lag, own, k.seen().data().lineage()),
                 peers.stream().map(Peer::name).toList(),
                 name -> answerOf(k, name),
                 Set.of(Reason.NO_WAL, Reason.NOT_SYNCHRONOUS));

@@ -23,7 +23,7 @@ public final class FailsafeMembers {
 
     /// Whether all other members in the list have responded as standbys, or stopped their server
     /// when they last held the lease.
-    public static boolean allOthersFollow(
+    public static boolean allOthersAreStandbys(
             ClusterView view, MemberName member, Function<MemberName, PeerAnswer> answers) {
         FailsafeList list = view.failsafe().value();
         return list.members().keySet().stream()
@@ -43,7 +43,7 @@ public final class FailsafeMembers {
             boolean overdue,
             Function<MemberName, PeerAnswer> answers) {
         return mayJoinUnlisted(rules, name, overdue)
-                && allOthersFollow(rules.view(), name, answers);
+                && allOthersAreStandbys(rules.view(), name, answers);
     }
 
     /// Whether a member outside the failsafe list may be the only candidate: `/sync` names it, or

@@ -11,7 +11,7 @@ import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PostgresState;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.policy.Durations;
-import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.DecisionInput;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class LivePeers {
 
     private LivePeers() {}
 
-    public static Duration limit(Knowledge k) {
+    public static Duration maxWait(DecisionInput k) {
         return Durations.shorter(WAIT_MAX, k.retryTimeout());
     }
 
@@ -41,13 +41,13 @@ public final class LivePeers {
     /// already has every acknowledged commit and need not wait, unless the DCS may be outdated or the candidate may
     /// have lost WAL.
     ///
-    /// @param rivals members on a timeline that the DCS does not know; they are given time to start
+    /// @param unknownTimelineMembers members on a timeline that the DCS does not know; they are given time to start
     public static Set<MemberName> awaitedInRace(
-            Knowledge k,
+            DecisionInput k,
             ClusterView view,
             Collection<Peer> peers,
             @Nullable MemberName formerLeader,
-            Set<MemberName> rivals) {
+            Set<MemberName> unknownTimelineMembers) {
         List<MemberName> aboutToAnswer =
                 unanswered(k, view, peers)
                         .filter(m -> m.knownState().filter(ABOUT_TO_ANSWER::contains).isPresent())
@@ -55,20 +55,20 @@ public final class LivePeers {
                         .filter(name -> !name.equals(formerLeader))
                         .toList();
         Set<MemberName> awaited = new TreeSet<>();
-        if (!k.raceLasts(k.startTimeout())) {
+        if (!k.raceHasLasted(k.startTimeout())) {
             boolean behind = mayHaveLostWal(k, view);
             for (Peer peer : peers) {
                 MemberName name = peer.name();
                 boolean isUp =
                         k.answerOf(name) instanceof PeerAnswer.Answered
                                 || aboutToAnswer.contains(name);
-                if ((rivals.contains(name) || (behind && isUp)) && !hasShownAllWal(k, name)) {
+                if ((unknownTimelineMembers.contains(name) || (behind && isUp)) && !hasReportedAllWal(k, name)) {
                     awaited.add(name);
                 }
             }
         }
-        boolean safe = Candidates.syncActive(k, view) && !k.memory().lease().isDoubted();
-        if (!safe && !k.raceLasts(limit(k))) {
+        boolean safe = Candidates.isSyncActive(k, view) && !k.memory().lease().needsVerification();
+        if (!safe && !k.raceHasLasted(maxWait(k))) {
             awaited.addAll(aboutToAnswer);
         }
         return awaited;
@@ -77,21 +77,21 @@ public final class LivePeers {
     /// Whether this standby's WAL ends before a position that it published as the leader, or that was acknowledged. An
     /// election allows that if the position may be inside a WAL record. Only another member's WAL shows whether that is
     /// the case, or whether this disk was reverted to an earlier state.
-    public static boolean mayHaveLostWal(Knowledge k, ClusterView view) {
+    public static boolean mayHaveLostWal(DecisionInput k, ClusterView view) {
         ClusterStatus status = view.status();
         Lsn known =
                 k.me().equals(status.author())
                         ? status.optime()
-                        : Candidates.syncActive(k, view) ? status.acknowledged() : null;
+                        : Candidates.isSyncActive(k, view) ? status.acknowledged() : null;
         return known != null
                 && k.seen().postgres() instanceof LocalPostgres.Standby own
                 && own.position().isBefore(known);
     }
 
     /// Returns the members whose keys show a timeline that this standby or the DCS does not know.
-    public static Set<MemberName> rivals(Knowledge k, int mine, boolean dcsIsOutdated) {
+    public static Set<MemberName> onUnknownTimeline(DecisionInput k, int mine, boolean dcsIsOutdated) {
         int least = dcsIsOutdated ? mine : mine + 1;
-        Set<MemberName> rivals = new TreeSet<>();
+        Set<MemberName> unknownTimelineMembers = new TreeSet<>();
         for (MemberStatus member : k.storedView().members().values()) {
             Timeline theirs = member.timeline() != null ? member.timeline() : member.dataTimeline();
             if (mine > 0
@@ -99,23 +99,23 @@ public final class LivePeers {
                     && theirs != null
                     && theirs.value() >= least
                     && !member.name().equals(k.me())) {
-                rivals.add(member.name());
+                unknownTimelineMembers.add(member.name());
             }
         }
-        return rivals;
+        return unknownTimelineMembers;
     }
 
     /// Whether the member has reported the real end of its WAL. A standby that has just started reports less WAL than
     /// it has until it has replayed it. One tagged `nofailover` is not waited for, because it may be a delayed standby
     /// that never catches up.
-    static boolean hasShownAllWal(Knowledge k, MemberName name) {
+    static boolean hasReportedAllWal(DecisionInput k, MemberName name) {
         return k.answerOf(name) instanceof PeerAnswer.Answered a
                 && (!a.replaying() || a.tags().noFailover());
     }
 
     /// Returns the member keys of the peers that reported no WAL position.
     public static Stream<MemberStatus> unanswered(
-            Knowledge k, ClusterView view, Collection<Peer> peers) {
+            DecisionInput k, ClusterView view, Collection<Peer> peers) {
         return peers.stream()
                 .filter(peer -> !(k.answerOf(peer.name()) instanceof PeerAnswer.Answered))
                 .flatMap(peer -> Stream.ofNullable(view.member(peer.name())));

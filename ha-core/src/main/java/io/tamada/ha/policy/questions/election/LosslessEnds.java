@@ -6,7 +6,7 @@ import io.tamada.ha.model.FailoverRequest;
 import io.tamada.ha.model.Lsn;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Timeline;
-import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.DecisionInput;
 import io.tamada.ha.policy.questions.standby.CopiedData;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,8 +27,8 @@ public final class LosslessEnds {
     ///
     /// @param end the end of its WAL
     public static Map<Timeline, Lsn> withPromotion(
-            Knowledge k, ClusterView view, Timeline own, Lsn end) {
-        Map<Timeline, Lsn> ends = new HashMap<>(before(view.status(), own));
+            DecisionInput k, ClusterView view, Timeline own, Lsn end) {
+        Map<Timeline, Lsn> ends = new HashMap<>(earlierThan(view.status(), own));
         // The standby may have switched to its timeline without the WAL that leads there.
         ends.values().removeIf(earlier -> earlier.isAfter(end));
         // An earlier winner may have accepted a loss, and then rewritten `/sync`.
@@ -43,24 +43,24 @@ public final class LosslessEnds {
 
     /// Whether this member is known to have every acknowledged commit. An election guarantees that if all commits
     /// waited for standbys. A manual failover does not, because an operator may choose any member.
-    private static boolean hasAllAcknowledged(Knowledge k, ClusterView view) {
+    private static boolean hasAllAcknowledged(DecisionInput k, ClusterView view) {
         SyncState sync = view.sync().value();
         boolean chosen =
                 view.failover() != null
                         && view.failover().value() instanceof FailoverRequest.Failover;
         boolean confirmedAll = sync.includes(k.me()) && sync.quorum() == 0;
-        return Candidates.syncActive(k, view)
+        return Candidates.isSyncActive(k, view)
                 && view.status().acknowledged() != null
                 && !CopiedData.isBehind(k.seen())
-                && !RecordCheck.isOutdated(k)
-                && (confirmedAll || (!chosen && Candidates.quorumActive(k, view)));
+                && !ClusterRecordCheck.isOutdated(k)
+                && (confirmedAll || (!chosen && Candidates.isQuorumActive(k, view)));
     }
 
     /// Returns the entries that a leader on this timeline keeps: those of the most recent earlier timelines. An entry
     /// for its own timeline is dropped, because that timeline continues.
     ///
     /// @param current null if unknown
-    public static Map<Timeline, Lsn> before(ClusterStatus status, @Nullable Timeline current) {
+    public static Map<Timeline, Lsn> earlierThan(ClusterStatus status, @Nullable Timeline current) {
         return status.losslessEnds().entrySet().stream()
                 .filter(end -> current != null && end.getKey().isBefore(current))
                 .sorted(Comparator.comparingInt(end -> -end.getKey().value()))

@@ -20,11 +20,11 @@ record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastL
 
     /// Whether the candidate is known to have every acknowledged commit.
     boolean confirms(Contender candidate) {
-        return !rules.needsQuorum() || votes(candidate) > sync().quorum() || ledLast(candidate);
+        return !rules.needsQuorum() || votes(candidate) > sync().quorum() || isLastLeaderWithAllWal(candidate);
     }
 
     /// Returns the message that explains how many votes a candidate lacks.
-    String shortfall(Contender candidate) {
+    String describeMissingVotes(Contender candidate) {
         int own = sync().includes(candidate.name()) ? 1 : 0;
         return "only %d of %d required voters confirm"
                 .formatted(votes(candidate) - own, sync().quorum() + 1 - own);
@@ -32,7 +32,7 @@ record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastL
 
     /// Counts the members that can vote, whatever their positions are.
     long voters() {
-        return all.stream().filter(c -> sync().includes(c.name()) && vouches(c)).count();
+        return all.stream().filter(c -> sync().includes(c.name()) && canVote(c)).count();
     }
 
     private long votes(Contender candidate) {
@@ -40,33 +40,33 @@ record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastL
                 .filter(voter -> sync().includes(voter.name()))
                 .filter(voter ->
                         voter.name().equals(candidate.name())
-                                || (vouches(voter)
+                                || (canVote(voter)
                                         && !voter.answer().replaying()
-                                        && !hasMore(voter, candidate)))
+                                        && !mayHaveMoreCommits(voter, candidate)))
                 .count();
     }
 
     /// Whether the candidate is the last leader and no member has more WAL. It has all of its own commits, so it then
     /// needs no votes. This does not apply if another member has held the leader key since, because that member may
     /// have accepted commits before it could rewrite `/sync`.
-    boolean ledLast(Contender candidate) {
+    boolean isLastLeaderWithAllWal(Contender candidate) {
         return sync().isLeader(candidate.name())
                 && (lastLeader == null || lastLeader.equals(candidate.name()))
                 && all.stream()
                         .filter(other -> !other.has(Reason.OTHER_PROMOTION))
                         .noneMatch(other ->
                                 other.wal().isLaterThan(candidate.wal())
-                                        || (vouches(other) && hasMore(other, candidate)));
+                                        || (canVote(other) && mayHaveMoreCommits(other, candidate)));
     }
 
-    private static boolean vouches(Contender voter) {
-        return Eligibility.vouches(voter.answer())
+    private static boolean canVote(Contender voter) {
+        return Eligibility.hasReliablePosition(voter.answer())
                 && !voter.position().isZero()
                 && !voter.has(Reason.OTHER_PROMOTION);
     }
 
     /// Whether the member may have acknowledged commits that the candidate lacks.
-    private boolean hasMore(Contender member, Contender candidate) {
+    private boolean mayHaveMoreCommits(Contender member, Contender candidate) {
         return switch (member.wal().relationTo(candidate.wal())) {
             case CONTAINED -> false;
             case EXTENDS -> true;
@@ -76,7 +76,7 @@ record Quorum(Eligibility rules, List<Contender> all, @Nullable MemberName lastL
             case FORKED, SAME_NUMBER_OTHER_PROMOTION ->
                     !(candidate.wal().isLaterThan(member.wal())
                             && sync().includes(candidate.name())
-                            && Timelines.isAnnounced(rules.view(), candidate.wal().timeline()));
+                            && Timelines.isKnownToDcs(rules.view(), candidate.wal().timeline()));
             case UNKNOWN ->
                     member.wal().isLaterThan(candidate.wal())
                             || member.position().isAfter(candidate.position());

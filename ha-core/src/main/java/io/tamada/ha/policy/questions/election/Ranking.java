@@ -23,7 +23,7 @@ final class Ranking {
     /// Returns the order with the best candidate first. It compares the timeline, then the time of the promotion to
     /// that timeline, and then the WAL position. During the first ttl of the election, ties are broken by the requested
     /// candidate, the site and the failover priority.
-    static Comparator<Contender> of(List<Contender> all, ClusterView view, Race race) {
+    static Comparator<Contender> of(List<Contender> all, ClusterView view, ElectionConditions race) {
         Comparator<Contender> order =
                 Comparator.comparingInt((Contender c) -> timeline(c, all))
                         .thenComparingLong(c -> -laterPromotions(c, all))

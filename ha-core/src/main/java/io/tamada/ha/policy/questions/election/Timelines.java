@@ -43,7 +43,7 @@ public final class Timelines {
 
     /// Whether the DCS was written at or after the election that led to this timeline. It then does
     /// not come from a backup that predates the promotion.
-    public static boolean isAnnounced(ClusterView view, int timeline) {
+    public static boolean isKnownToDcs(ClusterView view, int timeline) {
         return timeline > 0 && timeline <= Math.max(published(view), reserved(view));
     }
 
@@ -65,7 +65,7 @@ public final class Timelines {
     public static boolean isOnLeadersBranch(
             ClusterView view, Lineage mine, LocalPostgres.Standby standby) {
         if (!mine.isKnown()
-                || standby.isReplayingOwn()
+                || standby.isReplayingLocalWal()
                 || mine.timeline() != number(standby.timeline())) {
             return false;
         }

@@ -10,7 +10,7 @@ public final class StorageFaults {
     private StorageFaults() {}
 
     /// Returns the storage fault once it is certain; null while the storage is usable.
-    public static @Nullable StorageFault certain(Observation seen) {
+    public static @Nullable StorageFault confirmedFault(Observation seen) {
         StorageFault fault = seen.storage();
         return fault != null && fault.isCertain(seen.ttl()) ? fault : null;
     }

@@ -25,7 +25,7 @@ public final class EditedSlots {
 
     /// Returns the permanent slots. Where a logical slot on this server differs from its definition, the slot's actual
     /// database and plugin are used.
-    static Map<String, SlotDefinition> inForce(Observation seen) {
+    static Map<String, SlotDefinition> effectiveDefinitions(Observation seen) {
         Map<String, SlotDefinition> all = new LinkedHashMap<>(seen.settings().permanentSlots());
         all.putAll(differing(seen));
         return all;
@@ -45,7 +45,7 @@ public final class EditedSlots {
                     SlotDefinition declared = seen.settings().permanentSlots().get(name);
                     if (declared == null
                             ? isListed(seen, name)
-                            : !SlotComparison.isOfKind(declared, slot)) {
+                            : !SlotComparison.matchesDefinition(declared, slot)) {
                         String clusterType = declared == null ? null : declared.clusterType();
                         found.put(
                                 name,

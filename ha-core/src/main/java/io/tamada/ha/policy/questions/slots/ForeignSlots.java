@@ -30,7 +30,7 @@ public final class ForeignSlots {
         SlotRecord record = seen.facts().slotRecord();
         if (record != null
                 && seen.postgres() instanceof LocalPostgres.Standby standby
-                && isReplaced(seen, view, standby)) {
+                && followsAnotherPrimary(seen, view, standby)) {
             boolean decodes = standby.server().version() >= DECODES_ON_STANDBY;
             slots.keySet().removeAll(record.ofPrimary());
             slots.values().removeIf(slot -> slot.isLeftover(true) || (slot.logical() && !decodes));
@@ -38,7 +38,7 @@ public final class ForeignSlots {
         return List.copyOf(slots.keySet());
     }
 
-    private static boolean isReplaced(
+    private static boolean followsAnotherPrimary(
             Observation seen, ClusterView view, LocalPostgres.Standby standby) {
         if (seen.settings().isStandbyCluster()) {
             return standby.isStreaming();
@@ -71,11 +71,11 @@ public final class ForeignSlots {
 
     /// Returns a former primary's alarm for the failover slots that it may not drop; null if there are none. PostgreSQL
     /// stops synchronizing all slots when it finds a local slot with the name of one on the primary.
-    public static @Nullable Finding leftovers(Observation seen) {
+    public static @Nullable Finding staleFailoverSlotAlarm(Observation seen) {
         ClusterView view = seen.view();
         if (view == null
                 || !(seen.postgres() instanceof LocalPostgres.Standby standby)
-                || !isReplaced(seen, view, standby)) {
+                || !followsAnotherPrimary(seen, view, standby)) {
             return null;
         }
         List<String> names =

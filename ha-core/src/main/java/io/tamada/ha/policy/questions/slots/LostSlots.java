@@ -11,7 +11,7 @@ import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.internal.Values;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
-import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.DecisionInput;
 import io.tamada.ha.port.SlotRecord;
 import java.util.Map;
 import java.util.Set;
@@ -40,13 +40,13 @@ public final class LostSlots {
                 || !seen.settings().useSlots()) {
             return kept;
         }
-        EditedSlots.inForce(seen)
+        EditedSlots.effectiveDefinitions(seen)
                 .forEach((name, definition) -> {
                     SlotFacts local = server.slots().get(name);
                     boolean lost =
                             local == null
                                     ? hasExisted(seen, view, name)
-                                    : local.lost() && SlotComparison.isOfKind(definition, local);
+                                    : local.lost() && SlotComparison.matchesDefinition(definition, local);
                     boolean applies =
                             definition instanceof SlotDefinition.Logical
                                     && !"standby".equals(definition.clusterType());
@@ -71,12 +71,12 @@ public final class LostSlots {
 
     /// Sets position 0 in `positions` for the logical slots that exist or have existed, but have no position that a
     /// standby could copy.
-    public static void mark(
-            Knowledge k,
+    public static void markWithoutPosition(
+            DecisionInput k,
             ClusterView view,
             LocalPostgres.Server server,
             Map<String, Lsn> positions) {
-        EditedSlots.inForce(k.seen())
+        EditedSlots.effectiveDefinitions(k.seen())
                 .forEach((name, definition) -> {
                     SlotFacts local = server.slots().get(name);
                     boolean known = local != null || hasExisted(k.seen(), view, name);

@@ -24,7 +24,7 @@ public final class SlotComparison {
         }
         for (Map.Entry<String, SlotPlan.Wanted> e : plan.wanted().entrySet()) {
             SlotFacts facts = slots.get(e.getKey());
-            if (facts == null || facts.lost() || !inPlace(plan, e.getValue(), facts)) {
+            if (facts == null || facts.lost() || !isAsPlanned(plan, e.getValue(), facts)) {
                 return false;
             }
         }
@@ -34,8 +34,8 @@ public final class SlotComparison {
                                 || mayStay(plan, e.getKey(), e.getValue()));
     }
 
-    private static boolean inPlace(SlotPlan plan, SlotPlan.Wanted wanted, SlotFacts facts) {
-        if (!isOfKind(wanted.definition(), facts)) {
+    private static boolean isAsPlanned(SlotPlan plan, SlotPlan.Wanted wanted, SlotFacts facts) {
+        if (!matchesDefinition(wanted.definition(), facts)) {
             return false;
         }
         boolean idle = !facts.logical() && !wanted.expectedActive() && !facts.active();
@@ -48,7 +48,7 @@ public final class SlotComparison {
                 || !(isBehind(facts.position(), wanted.position()) || wanted.mustRenew(facts));
     }
 
-    public static boolean isOfKind(SlotDefinition wanted, SlotFacts facts) {
+    public static boolean matchesDefinition(SlotDefinition wanted, SlotFacts facts) {
         return switch (wanted) {
             case SlotDefinition.Physical _ -> !facts.logical();
             case SlotDefinition.Logical(String database, String plugin, _) ->

@@ -8,7 +8,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SlotDefinition;
 import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.internal.SlotNames;
-import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.DecisionInput;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.port.SlotPlan;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Determines which replication slots should exist on this member.
-public record SlotPlanner(Knowledge k, ClusterView view) {
+public record SlotPlanner(DecisionInput k, ClusterView view) {
 
     private static final SlotDefinition PHYSICAL = new SlotDefinition.Physical(null);
 
@@ -41,13 +41,13 @@ public record SlotPlanner(Knowledge k, ClusterView view) {
             }
         }
         if (!noFailover) {
-            permanent(leads, version, wanted);
+            addPermanentSlots(leads, version, wanted);
         }
         Set<String> absent =
                 new HashSet<>(keepForAll && !noFailover ? view.status().retainSlots() : Set.of());
         absent.remove(SlotNames.of(k.me()));
         absent.removeAll(wanted.keySet());
-        absent.removeIf(name -> !MemberWal.isWorthKeeping(name, slots(), view.status()));
+        absent.removeIf(name -> !MemberWalRetention.isWorthKeeping(name, slots(), view.status()));
         // An absent member reconnects to the leader, so the leader keeps its slot even though the
         // slot holds back vacuum.
         absent.forEach(name -> wanted.put(name, new SlotPlan.Wanted(PHYSICAL, null, leads)));
@@ -59,7 +59,7 @@ public record SlotPlanner(Knowledge k, ClusterView view) {
         Set<String> members = new HashSet<>();
         view.members().keySet().forEach(name -> members.add(SlotNames.of(name)));
         Set<String> fillingDisk =
-                MemberWal.fillingDisk(
+                MemberWalRetention.fillingDisk(
                         k.seen(),
                         slots(),
                         (name, slot) ->
@@ -107,7 +107,7 @@ public record SlotPlanner(Knowledge k, ClusterView view) {
     private SlotPlan.@Nullable Wanted memberSlot(
             MemberStatus member, boolean keepForAll, boolean noFailover) {
         boolean leads = k.seen().lease() != null;
-        MemberName from = Upstreams.preferred(view, member.name(), member.tags());
+        MemberName from = Upstreams.replicateFromMember(view, member.name(), member.tags());
         boolean fromMe = k.me().equals(from);
         boolean active =
                 leads
@@ -122,7 +122,7 @@ public record SlotPlanner(Knowledge k, ClusterView view) {
         if (from != null && follows && member.position() != null) {
             position = position == null ? member.position() : Lsn.max(position, member.position());
         }
-        Lsn limit = MemberWal.rewindStart(k.seen(), view.status());
+        Lsn limit = MemberWalRetention.rewindStart(k.seen(), view.status());
         if (position != null && limit != null && limit.isBefore(position)) {
             position = limit;
         }
@@ -132,11 +132,11 @@ public record SlotPlanner(Knowledge k, ClusterView view) {
                 : null;
     }
 
-    private void permanent(boolean leads, int version, Map<String, SlotPlan.Wanted> wanted) {
-        boolean physicalOnly = k.standbyCluster() || (!leads && !chainToPrimary());
+    private void addPermanentSlots(boolean leads, int version, Map<String, SlotPlan.Wanted> wanted) {
+        boolean physicalOnly = k.standbyCluster() || (!leads && !streamsAllTheWayFromPrimary());
         String own = SlotNames.of(k.me());
         String kind = k.standbyCluster() ? "standby" : "primary";
-        for (var entry : EditedSlots.inForce(k.seen()).entrySet()) {
+        for (var entry : EditedSlots.effectiveDefinitions(k.seen()).entrySet()) {
             String name = entry.getKey();
             SlotDefinition slot = entry.getValue();
             boolean logical =
@@ -150,7 +150,7 @@ public record SlotPlanner(Knowledge k, ClusterView view) {
                 continue;
             }
             if (leads && logical) {
-                logicalOnPrimary(name, slot, wanted);
+                addLogicalSlotOnPrimary(name, slot, wanted);
             } else {
                 Lsn position = view.status().slots().get(name);
                 wanted.putIfAbsent(name, new SlotPlan.Wanted(slot, position, leads));
@@ -160,11 +160,11 @@ public record SlotPlanner(Knowledge k, ClusterView view) {
 
     /// Plans a logical slot on the primary, where only a slot that is planned without a position is created. An
     /// invalidated slot is left out of the plan, so it is dropped first unless [LostSlots] keeps it.
-    private void logicalOnPrimary(
+    private void addLogicalSlotOnPrimary(
             String name, SlotDefinition slot, Map<String, SlotPlan.Wanted> wanted) {
         LocalPostgres.Server server = k.seen().postgres().running();
         SlotFacts local = server == null ? null : server.slots().get(name);
-        if (local == null || !SlotComparison.isOfKind(slot, local)) {
+        if (local == null || !SlotComparison.matchesDefinition(slot, local)) {
             wanted.putIfAbsent(name, new SlotPlan.Wanted(slot, null, true));
         } else if (!local.lost()) {
             wanted.putIfAbsent(name, new SlotPlan.Wanted(slot, local.position(), true));
@@ -172,11 +172,11 @@ public record SlotPlanner(Knowledge k, ClusterView view) {
     }
 
     /// Whether every hop between the primary and this member uses streaming.
-    private boolean chainToPrimary() {
+    private boolean streamsAllTheWayFromPrimary() {
         if (k.seen().me().tags().noStream()) {
             return false;
         }
-        return Upstreams.chain(view, Upstreams.preferred(view, k.me(), k.tags())).stream()
+        return Upstreams.chain(view, Upstreams.replicateFromMember(view, k.me(), k.tags())).stream()
                 .map(view::member)
                 .noneMatch(member -> member != null && member.tags().noStream());
     }

@@ -28,7 +28,7 @@ public final class CopiedData {
         if (view != null && !view.sync().value().includes(seen.me().name())) {
             return false;
         }
-        Lsn target = target(seen);
+        Lsn target = catchUpPosition(seen);
         return seen.facts().walGap()
                 || target == null
                 || !(seen.postgres() instanceof LocalPostgres.Standby own)
@@ -39,7 +39,7 @@ public final class CopiedData {
     /// later position might never be reached on a busy database.
     ///
     /// @return null unless a copy streams from the leader
-    public static @Nullable Lsn target(Observation seen) {
+    public static @Nullable Lsn catchUpPosition(Observation seen) {
         return seen.facts().copied()
                         && seen.postgres() instanceof LocalPostgres.Standby own
                         && own.isStreaming()

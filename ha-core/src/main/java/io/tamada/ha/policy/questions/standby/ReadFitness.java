@@ -10,7 +10,7 @@ import io.tamada.ha.model.WalSender;
 import io.tamada.ha.model.internal.WalHistory;
 import io.tamada.ha.policy.Memory;
 import io.tamada.ha.policy.Observation;
-import io.tamada.ha.policy.questions.election.Origins;
+import io.tamada.ha.policy.questions.election.TimelineOrigins;
 import io.tamada.ha.policy.state.RewindState;
 import io.tamada.ha.policy.state.StandbyState;
 import io.tamada.ha.policy.state.Supply;
@@ -36,9 +36,9 @@ public final class ReadFitness {
         ClusterView view = seen.view() != null ? seen.view() : memory.cluster().lastHealthy();
         Supply supply = memory.standby().supply();
         return memory.rewind().divergence() != null
-                || Origins.isUnauthorized(seen)
+                || TimelineOrigins.isUnauthorized(seen)
                 || supply == Supply.CUT_OFF
-                || (supply == Supply.OWN && mayBeDeposed(seen, memory, view, standby))
+                || (supply == Supply.OWN && mayHaveBeenReplaced(seen, memory, view, standby))
                 || (supply == Supply.UNPROVEN && lacksWalOfLeader(seen, standby))
                 || (view != null && isForeign(view, standby))
                 || (view != null && mayHaveDiverged(seen, memory.rewind(), view, standby));
@@ -48,7 +48,7 @@ public final class ReadFitness {
     /// from the former primary again, which shows that no failover has happened.
     ///
     /// @param last null if this agent has never read the DCS
-    private static boolean mayBeDeposed(
+    private static boolean mayHaveBeenReplaced(
             Observation seen,
             Memory memory,
             @Nullable ClusterView last,
@@ -90,7 +90,7 @@ public final class ReadFitness {
         WalHistory.Relation relation = own.relationTo(cluster);
         // The WAL that is still to be replayed may reach past the end of the timeline.
         return cluster.isLaterThan(own)
-                ? relation != WalHistory.Relation.CONTAINED || standby.isReplayingOwn()
+                ? relation != WalHistory.Relation.CONTAINED || standby.isReplayingLocalWal()
                 : relation == WalHistory.Relation.SAME_NUMBER_OTHER_PROMOTION;
     }
 
@@ -133,7 +133,7 @@ public final class ReadFitness {
         boolean moved = before.wal() != null && standby.position().isAfter(before.wal().position());
         boolean starved =
                 !moved
-                        && StarvedStandby.problem(seen, seen.memory()) != null
+                        && StandbyWithoutWal.problem(seen, seen.memory()) != null
                         && lacksWalOfLeader(seen, standby);
         if (starved || seen.missingWal() != null) {
             return Supply.CUT_OFF;

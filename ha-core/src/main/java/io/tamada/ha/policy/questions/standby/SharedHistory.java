@@ -7,7 +7,7 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.Timeline;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.DecisionInput;
 import io.tamada.ha.policy.questions.election.Timelines;
 
 /// Decides whether a standby may connect to the leader.
@@ -23,7 +23,7 @@ public final class SharedHistory {
 
     /// Whether the leader's member key shows that the leader has all local WAL. Otherwise only a comparison with this
     /// leader can show that.
-    public static boolean isEvident(Knowledge k, ClusterView view) {
+    public static boolean leaderKeyShowsAllWal(DecisionInput k, ClusterView view) {
         MemberStatus leader = view.leaderMember();
         Timeline mine = k.seen().postgres().timeline();
         if (k.standbyCluster()) {
@@ -40,12 +40,12 @@ public final class SharedHistory {
         return leader.isPrimary()
                 || (end != null
                         && k.seen().postgres() instanceof LocalPostgres.Standby standby
-                        && !standby.isReplayingOwn()
+                        && !standby.isReplayingLocalWal()
                         && !standby.position().isAfter(end));
     }
 
     /// Whether the local data has diverged, or will when the standby has replayed what it has.
-    public static boolean isRefuted(Knowledge k, ClusterView view) {
+    public static boolean isKnownDiverged(DecisionInput k, ClusterView view) {
         return !k.standbyCluster()
                 && (k.memory().rewind().divergence() != null
                         || (k.memory().rewind().isPending()
@@ -57,10 +57,10 @@ public final class SharedHistory {
     }
 
     /// Whether a comparison or a repair must precede a stream from this upstream.
-    public static boolean isInDoubt(Knowledge k, Upstream wanted) {
+    public static boolean needsComparisonFirst(DecisionInput k, Upstream wanted) {
         return wanted instanceof Upstream.Member
                 && !k.standbyCluster()
-                && k.memory().rewind().isOpen()
-                && k.notYet(Rule.FOLLOW);
+                && k.memory().rewind().isUnresolved()
+                && k.hasNotFired(Rule.FOLLOW);
     }
 }

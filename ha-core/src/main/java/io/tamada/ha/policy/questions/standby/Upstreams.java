@@ -10,7 +10,7 @@ import io.tamada.ha.model.StandbyCluster;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.Sites;
-import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.DecisionInput;
 import io.tamada.ha.policy.questions.election.Timelines;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -27,16 +27,16 @@ public final class Upstreams {
     /// Returns the upstream, in this order: none with `nostream`, the remote source for the leader
     /// of a standby cluster, the `replicatefrom` member if it exists, and otherwise the leader.
     /// Never returns this member.
-    public static Upstream wanted(Knowledge k, ClusterView view, @Nullable MemberName leader) {
+    public static Upstream wanted(DecisionInput k, ClusterView view, @Nullable MemberName leader) {
         if (k.seen().me().tags().noStream()) {
             return Upstream.none();
         }
         StandbyCluster source = k.seen().settings().standbyCluster();
-        boolean iLead = k.seen().lease() != null;
-        if (source != null && (iLead || (leader == null && !k.paused()))) {
+        boolean holdsLease = k.seen().lease() != null;
+        if (source != null && (holdsLease || (leader == null && !k.paused()))) {
             return new Upstream.Remote(source);
         }
-        MemberName preferred = preferred(view, k.me(), k.tags());
+        MemberName preferred = replicateFromMember(view, k.me(), k.tags());
         MemberStatus relay =
                 preferred == null || preferred.equals(k.me()) ? null : view.member(preferred);
         if (relay != null && !hasDiverged(view, relay)) {
@@ -63,7 +63,7 @@ public final class Upstreams {
 
     /// Returns the `replicatefrom` member; null if there is none. The tag is ignored if it forms a
     /// cycle, whose members would receive no WAL.
-    public static @Nullable MemberName preferred(ClusterView view, MemberName name, Tags tags) {
+    public static @Nullable MemberName replicateFromMember(ClusterView view, MemberName name, Tags tags) {
         return chain(view, tags.replicateFrom()).contains(name) && !view.leader().isHeldBy(name)
                 ? null
                 : tags.replicateFrom();
@@ -86,7 +86,7 @@ public final class Upstreams {
 
     /// Returns the source for timeline comparison and rewind: the remote source in a standby
     /// cluster, and otherwise the leader.
-    public static Upstream authority(Knowledge k, ClusterView view, @Nullable MemberName leader) {
+    public static Upstream comparisonSource(DecisionInput k, ClusterView view, @Nullable MemberName leader) {
         StandbyCluster source = k.seen().settings().standbyCluster();
         if (source != null) {
             return new Upstream.Remote(source);
@@ -98,7 +98,7 @@ public final class Upstreams {
 
     /// Returns the member in this member's replication chain that streams directly from the leader,
     /// which may be this member.
-    public static MemberName nextToLeader(Knowledge k, ClusterView view) {
+    public static MemberName nextToLeader(DecisionInput k, ClusterView view) {
         MemberName next = k.me();
         MemberName from = k.tags().replicateFrom();
         Set<MemberName> chain = new HashSet<>();
@@ -115,12 +115,12 @@ public final class Upstreams {
 
     /// Returns a `clonefrom` standby that receives WAL, or else the leader. A copy of any other
     /// standby could not catch up.
-    public static Upstream cloneSource(Knowledge k, ClusterView view, MemberName leader) {
+    public static Upstream cloneSource(DecisionInput k, ClusterView view, MemberName leader) {
         List<MemberStatus> tagged =
                 view.members().values().stream()
                         .filter(m -> m.tags().cloneFrom() && m.isRunning() && m.connUrl() != null)
                         .filter(m -> !m.name().equals(k.me()) && !m.name().equals(leader))
-                        .filter(m -> !hasDiverged(view, m) && isSupplied(m))
+                        .filter(m -> !hasDiverged(view, m) && isReceivingWal(m))
                         .toList();
         String site = k.seen().site();
         List<MemberStatus> near =
@@ -135,7 +135,7 @@ public final class Upstreams {
     }
 
     /// Not every version of Patroni publishes how it receives WAL.
-    private static boolean isSupplied(MemberStatus member) {
+    private static boolean isReceivingWal(MemberStatus member) {
         return !member.lacksWal() && (member.software() == null || Eligibility.receivesWal(member));
     }
 

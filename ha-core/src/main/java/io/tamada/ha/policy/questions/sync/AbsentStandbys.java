@@ -8,9 +8,9 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.PeerAnswer;
 import io.tamada.ha.model.PromotionObstacle;
-import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.DecisionInput;
 import io.tamada.ha.policy.questions.election.Candidates;
-import io.tamada.ha.policy.questions.election.Obstacles;
+import io.tamada.ha.policy.questions.election.PromotionObstacles;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.state.Streams;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import java.util.TreeSet;
 public final class AbsentStandbys {
 
     /// How long commits wait for a standby that is alive but does not stream.
-    private static final Duration RECONNECTION = Duration.ofSeconds(15);
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(15);
 
     /// The alarms of a running standby that will not stream until it is repaired.
     private static final Set<AlarmCode> CANNOT_STREAM =
@@ -37,7 +37,7 @@ public final class AbsentStandbys {
     private AbsentStandbys() {}
 
     /// Whether a synchronous standby still acknowledges commits, whatever its member key says.
-    public static boolean stillAcknowledges(Knowledge k, ClusterView view, MemberName name) {
+    public static boolean stillAcknowledges(DecisionInput k, ClusterView view, MemberName name) {
         return view.sync().value().lists(name)
                 && k.memory().replication().streams().acknowledges(name.value());
     }
@@ -47,8 +47,8 @@ public final class AbsentStandbys {
     ///
     /// @param needed how many standbys commits wait for
     public static Set<MemberName> worthWaitingFor(
-            Knowledge k, ClusterView view, Set<MemberName> active, int needed) {
-        if (successors(view, active) >= needed) {
+            DecisionInput k, ClusterView view, Set<MemberName> active, int needed) {
+        if (countPromotable(view, active) >= needed) {
             return Set.of();
         }
         Set<MemberName> expected = expected(k, view, active);
@@ -59,10 +59,10 @@ public final class AbsentStandbys {
     /// Returns the running members that should become synchronous as soon as they have caught up, because too few of
     /// the active ones may be promoted. The leader must poll for that, because no key in the DCS changes when they
     /// catch up.
-    public static Set<MemberName> returning(
-            Knowledge k, ClusterView view, Set<MemberName> active, int wanted) {
+    public static Set<MemberName> catchingUp(
+            DecisionInput k, ClusterView view, Set<MemberName> active, int wanted) {
         Set<MemberName> returning = new TreeSet<>();
-        if (successors(view, active) < wanted) {
+        if (countPromotable(view, active) < wanted) {
             view.members()
                     .forEach((name, member) -> {
                         if (!name.equals(k.me())
@@ -77,19 +77,19 @@ public final class AbsentStandbys {
         return returning;
     }
 
-    private static long successors(ClusterView view, Set<MemberName> active) {
+    private static long countPromotable(ClusterView view, Set<MemberName> active) {
         return active.stream().filter(name -> mayLead(view, name)).count();
     }
 
     private static boolean mayLead(ClusterView view, MemberName name) {
         MemberStatus member = view.member(name);
-        return member == null || Obstacles.mayLead(member);
+        return member == null || PromotionObstacles.mayLead(member);
     }
 
     /// Returns the members that are about to stream from this one, and could then be synchronous.
     ///
     /// @param active the standbys that are already chosen to be synchronous
-    public static Set<MemberName> expected(Knowledge k, ClusterView view, Set<MemberName> active) {
+    public static Set<MemberName> expected(DecisionInput k, ClusterView view, Set<MemberName> active) {
         Set<MemberName> expected = new TreeSet<>(view.members().keySet());
         expected.addAll(Candidates.othersInSyncKey(k.me(), view.sync().value()));
         view.failsafe().value().members().keySet().stream()
@@ -100,30 +100,30 @@ public final class AbsentStandbys {
         return expected;
     }
 
-    private static boolean isExpected(Knowledge k, ClusterView view, MemberName name) {
+    private static boolean isExpected(DecisionInput k, ClusterView view, MemberName name) {
         Streams streams = k.memory().replication().streams();
         MemberStatus member = view.member(name);
         if (member == null && streams.acknowledges(name.value())) {
-            return k.memory().agent().keysMayReturn(k.seen());
+            return k.memory().agent().mayMemberKeysReturn(k.seen());
         }
         Streams.Stream stream = streams.of(name.value());
         Long ended = stream == null ? null : stream.endedNanos();
         boolean late =
                 ended != null
-                        ? k.hasElapsed(ended, RECONNECTION)
+                        ? k.hasElapsed(ended, RECONNECT_TIMEOUT)
                         : streams.serverStart() != null
-                                && k.hasElapsed(streams.sinceNanos(), RECONNECTION);
+                                && k.hasElapsed(streams.sinceNanos(), RECONNECT_TIMEOUT);
         if (late || (stream != null && ended == null && !streams.acknowledges(name.value()))) {
             return false;
         }
         if (member == null) {
             return k.answerOf(name) instanceof PeerAnswer.Answered a
                     ? canStoreWal(a)
-                    : k.memory().agent().keysMayReturn(k.seen())
-                            && !k.memory().cluster().wasLost(k.seen(), name);
+                    : k.memory().agent().mayMemberKeysReturn(k.seen())
+                            && !k.memory().cluster().wasUnreachableLeader(k.seen(), name);
         }
         return couldAcknowledge(k, view, member)
-                && (ended == null ? isAboutToRun(k, member) : hasOutlivedStream(k, member));
+                && (ended == null ? isAboutToRun(k, member) : isAliveAfterStreamEnded(k, member));
     }
 
     /// Whether the member reports no full or faulty storage.
@@ -133,7 +133,7 @@ public final class AbsentStandbys {
 
     /// Whether a member whose stream has ended is still alive. The member key of a failed host still says that it
     /// streams, so the member must have connected again or updated its key.
-    private static boolean hasOutlivedStream(Knowledge k, MemberStatus member) {
+    private static boolean isAliveAfterStreamEnded(DecisionInput k, MemberStatus member) {
         return member.isRunning()
                 && (isConnected(k, member.name())
                         || (member.software() != null
@@ -143,7 +143,7 @@ public final class AbsentStandbys {
     /// Whether the member runs as a standby or is about to. A former leader may not have reported its demotion yet. If
     /// member keys do not expire, the key of a failed leader looks the same, so it is trusted only right after a
     /// switchover.
-    private static boolean isAboutToRun(Knowledge k, MemberStatus member) {
+    private static boolean isAboutToRun(DecisionInput k, MemberStatus member) {
         if (!member.isRunning()) {
             // A stopped member publishes a timeline only if nothing keeps it from starting.
             return member.dataTimeline() != null || member.timeline() != null;
@@ -154,19 +154,19 @@ public final class AbsentStandbys {
     }
 
     /// Whether the member's tags and site let the leader make it a synchronous standby.
-    public static boolean mayBeSynchronous(Knowledge k, ClusterView view, MemberStatus member) {
+    public static boolean mayBeSynchronous(DecisionInput k, ClusterView view, MemberStatus member) {
         return mayBeSynchronous(SiteOrder.of(k), view, member);
     }
 
     public static boolean mayBeSynchronous(SiteOrder sites, ClusterView view, MemberStatus member) {
-        MemberName relay = Upstreams.preferred(view, member.name(), member.tags());
+        MemberName relay = Upstreams.replicateFromMember(view, member.name(), member.tags());
         return !member.tags().noSync()
                 && !member.tags().noStream()
                 && (relay == null || view.leader().isHeldBy(relay) || view.member(relay) == null)
                 && sites.allows(member.site());
     }
 
-    private static boolean couldAcknowledge(Knowledge k, ClusterView view, MemberStatus member) {
+    private static boolean couldAcknowledge(DecisionInput k, ClusterView view, MemberStatus member) {
         return mayBeSynchronous(k, view, member)
                 && !member.lacksWal()
                 && member.alarms().stream()
@@ -174,7 +174,7 @@ public final class AbsentStandbys {
                 && !k.seen().data().lineage().excludes(member.lineage(), member.position());
     }
 
-    private static boolean isConnected(Knowledge k, MemberName name) {
+    private static boolean isConnected(DecisionInput k, MemberName name) {
         return k.seen().postgres() instanceof LocalPostgres.Primary p
                 && p.server().senders().stream()
                         .anyMatch(

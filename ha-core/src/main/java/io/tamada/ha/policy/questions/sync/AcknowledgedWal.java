@@ -4,7 +4,7 @@ import io.tamada.ha.model.ClusterStatus;
 import io.tamada.ha.model.ClusterView;
 import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.Lsn;
-import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.DecisionInput;
 import io.tamada.ha.policy.state.Streams;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class AcknowledgedWal {
 
     /// Returns the end of the WAL that may contain acknowledged commits; null if some commits may not wait for
     /// standbys.
-    public static @Nullable Lsn end(Knowledge k, ClusterView view, LocalPostgres.Primary p) {
+    public static @Nullable Lsn end(DecisionInput k, ClusterView view, LocalPostgres.Primary p) {
         SyncNames names = SyncNames.parse(p.synchronousStandbyNames());
         if (!k.seen().settings().replication().isSynchronous()
                 || names.number() == 0
@@ -45,7 +45,7 @@ public final class AcknowledgedWal {
 
     /// Returns the previously published position, which is a lower limit because standbys disconnect and commits may
     /// not always have waited. A previous leader's position is capped at the point where this timeline forks from it.
-    private static Lsn published(Knowledge k, ClusterStatus status) {
+    private static Lsn published(DecisionInput k, ClusterStatus status) {
         Lsn end = Objects.requireNonNullElse(status.acknowledged(), status.optime());
         var own = k.seen().data().lineage();
         return own.isKnown() && own.timeline() != status.lineage().timeline()

@@ -10,7 +10,7 @@ import io.tamada.ha.model.SlotFacts;
 import io.tamada.ha.model.internal.SlotNames;
 import io.tamada.ha.policy.Observation;
 import io.tamada.ha.policy.StoreAnswer;
-import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.DecisionInput;
 import io.tamada.ha.policy.state.SenderMemory;
 import io.tamada.ha.policy.state.Streams;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class ApplicationNameConflicts {
     private ApplicationNameConflicts() {}
 
     /// Updates the evidence from this observation.
-    public static SenderMemory remembered(Observation seen, ClusterView view, SenderMemory before) {
+    public static SenderMemory updatedMemory(Observation seen, ClusterView view, SenderMemory before) {
         if (before.equals(SenderMemory.NONE)
                 && !(seen.postgres() instanceof LocalPostgres.Primary
                         && seen.settings().replication().isSynchronous())) {
@@ -51,7 +51,7 @@ public final class ApplicationNameConflicts {
                     && seen.now() - last < seen.settings().timings().ttl().toNanos()) {
                 duplicate.put(name, last);
             }
-            if (senders > 0 && (deniesStreaming(view.member(name)) || isSlotIdle(seen, name))) {
+            if (senders > 0 && (reportsNotStreaming(view.member(name)) || isSlotIdle(seen, name))) {
                 denied.put(name, before.deniedSince().getOrDefault(name, seen.now()));
             }
         }
@@ -60,7 +60,7 @@ public final class ApplicationNameConflicts {
 
     /// Returns the names that another client uses or may be using.
     public static Set<MemberName> of(Observation seen, ClusterView view, SenderMemory memory) {
-        Set<MemberName> found = lasting(seen, memory);
+        Set<MemberName> found = persistentConflicts(seen, memory);
         names(view).stream()
                 .filter(name -> senders(seen, name) > 0 && isSlotIdle(seen, name))
                 .forEach(found::add);
@@ -69,7 +69,7 @@ public final class ApplicationNameConflicts {
 
     /// Returns the names whose conflict has lasted long enough for an alarm. A single probe can see a new sender before
     /// its slot is active.
-    private static Set<MemberName> lasting(Observation seen, SenderMemory memory) {
+    private static Set<MemberName> persistentConflicts(Observation seen, SenderMemory memory) {
         Set<MemberName> found = new TreeSet<>(memory.duplicateAt().keySet());
         long grace = GRACE.plus(seen.settings().timings().loopWait()).toNanos();
         Streams streams = seen.memory().replication().streams();
@@ -87,7 +87,7 @@ public final class ApplicationNameConflicts {
 
     /// Returns the members that must not become or remain synchronous. Without slots, a new one
     /// must first publish that it is streaming.
-    static Set<MemberName> excluded(Knowledge k, ClusterView view) {
+    static Set<MemberName> excluded(DecisionInput k, ClusterView view) {
         Set<MemberName> excluded = of(k.seen(), view, k.memory().replication().senders());
         if (!k.seen().settings().useSlots()) {
             k.memory().replication().senders().deniedSince().keySet().stream()
@@ -102,7 +102,7 @@ public final class ApplicationNameConflicts {
         Set<MemberName> names =
                 seen.store() instanceof StoreAnswer.Seen
                                 && seen.settings().replication().isSynchronous()
-                        ? lasting(seen, memory)
+                        ? persistentConflicts(seen, memory)
                         : Set.of();
         return names.isEmpty()
                 ? null
@@ -140,7 +140,7 @@ public final class ApplicationNameConflicts {
 
     /// Whether the member key says that the member is not streaming. Patroni before 3.0.3 publishes no replication
     /// state, so a missing state means nothing for a Patroni member.
-    private static boolean deniesStreaming(@Nullable MemberStatus member) {
+    private static boolean reportsNotStreaming(@Nullable MemberStatus member) {
         return member != null
                 && !"streaming".equals(member.replicationState())
                 && (member.software() != null || member.replicationState() != null);

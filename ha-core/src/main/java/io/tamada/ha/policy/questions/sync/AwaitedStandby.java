@@ -6,7 +6,7 @@ import io.tamada.ha.model.LocalPostgres;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.ReplicationMode;
 import io.tamada.ha.model.SyncState;
-import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.DecisionInput;
 import java.util.Objects;
 
 /// Determines whether commits wait for the local standby to open a stream.
@@ -15,7 +15,7 @@ public final class AwaitedStandby {
     private AwaitedStandby() {}
 
     /// Whether this standby is not streaming from the primary, and the primary has too few other standbys to commit.
-    public static boolean isAwaited(Knowledge k) {
+    public static boolean isAwaited(DecisionInput k) {
         ClusterView view = k.seen().viewOrEmpty();
         MemberStatus leader = view.leaderMember();
         MemberStatus me = view.member(k.me());

@@ -37,7 +37,7 @@ public final class PriorityPlanner {
         if (picked.isEmpty() && strict) {
             String names = SyncNames.format(false, Math.max(1, voters.size()), voters);
             return isAlready(running, names)
-                    ? new SyncStep.Lacking()
+                    ? new SyncStep.TooFewStandbys()
                     : new SyncStep.SetNames(names);
         }
         // A quorum left over from quorum mode would make a candidate wait for votes.

@@ -127,7 +127,7 @@ public final class QuorumPlanner {
     // ---- primitive steps
 
     private void verify() {
-        String broken = broken(me, leader, quorum, voters, numsync, sync);
+        String broken = invariantViolation(me, leader, quorum, voters, numsync, sync);
         if (broken != null) {
             throw new Unsafe(broken);
         }
@@ -136,10 +136,10 @@ public final class QuorumPlanner {
     /// Whether the key and the setting together satisfy the invariant.
     public static boolean isSafe(
             MemberName me, SyncState key, int number, SortedSet<MemberName> standbys) {
-        return broken(me, key.leader(), key.quorum(), key.standbys(), number, standbys) == null;
+        return invariantViolation(me, key.leader(), key.quorum(), key.standbys(), number, standbys) == null;
     }
 
-    private static @Nullable String broken(
+    private static @Nullable String invariantViolation(
             MemberName me,
             @Nullable MemberName leader,
             int quorum,
@@ -227,8 +227,8 @@ public final class QuorumPlanner {
             confirmed = Math.min(common(sync, active).size(), voters.size() - quorum);
         }
         finishTransition();
-        dropGone();
-        addNew();
+        removeAbsentStandbys();
+        addNewStandbys();
         changeNumber();
     }
 
@@ -257,9 +257,9 @@ public final class QuorumPlanner {
     /// Completes an interrupted transition, until the setting and the key list the same standbys.
     private void finishTransition() {
         if (voters.containsAll(sync) && voters.size() > sync.size()) {
-            setIsSmaller();
+            finishWithSmallerSetting();
         } else if (sync.containsAll(voters) && sync.size() > voters.size()) {
-            setIsLarger();
+            finishWithLargerSetting();
         }
         require(sync.equals(voters), "the setting names " + sync + ", the key " + voters);
         int margin = quorum + Math.min(numsync, confirmed) - voters.size();
@@ -274,7 +274,7 @@ public final class QuorumPlanner {
         }
     }
 
-    private void setIsSmaller() {
+    private void finishWithSmallerSetting() {
         SortedSet<MemberName> dead = without(without(voters, sync), active);
         if (!dead.isEmpty()) {
             key(
@@ -288,13 +288,13 @@ public final class QuorumPlanner {
         }
     }
 
-    private void setIsLarger() {
+    private void finishWithLargerSetting() {
         SortedSet<MemberName> dead = without(sync, active);
         SortedSet<MemberName> rest = without(sync, dead);
         if (!dead.isEmpty()
                 && !rest.isEmpty()
                 && (voters.isEmpty() || !common(rest, voters).isEmpty())) {
-            if (broken(me, leader, quorum, voters, Math.min(numsync, rest.size()), rest) != null) {
+            if (invariantViolation(me, leader, quorum, voters, Math.min(numsync, rest.size()), rest) != null) {
                 // Those that are voters must be removed from the key first.
                 dead = without(dead, voters);
                 rest = without(sync, dead);
@@ -314,7 +314,7 @@ public final class QuorumPlanner {
         }
     }
 
-    private void dropGone() {
+    private void removeAbsentStandbys() {
         SortedSet<MemberName> gone = without(sync, active);
         if (gone.isEmpty()) {
             return;
@@ -343,7 +343,7 @@ public final class QuorumPlanner {
         }
     }
 
-    private void addNew() {
+    private void addNewStandbys() {
         SortedSet<MemberName> fresh = without(active, sync);
         if (fresh.isEmpty()) {
             return;

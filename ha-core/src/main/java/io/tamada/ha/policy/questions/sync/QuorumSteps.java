@@ -26,10 +26,10 @@ public record QuorumSteps(
             int number = Math.max(1, key.standbys().size() - key.quorum());
             String names = SyncNames.format(true, number, key.standbys());
             return running.equals(SyncNames.parse(names))
-                    ? new SyncStep.Lacking()
+                    ? new SyncStep.TooFewStandbys()
                     : new SyncStep.SetNames(names);
         }
-        SyncStep widened = widen();
+        SyncStep widened = addStandbysFirst();
         if (widened != null) {
             return widened;
         }
@@ -39,7 +39,7 @@ public record QuorumSteps(
                         me, key, running, candidates.active(), confirmed, mode.wanted());
         List<QuorumPlanner.Step> steps = QuorumPlanner.plan(input);
         for (QuorumPlanner.Step step : steps) {
-            SyncStep possible = possible(step);
+            SyncStep possible = ifSafe(step);
             if (possible != null) {
                 return possible;
             }
@@ -47,17 +47,17 @@ public record QuorumSteps(
         // Under a setting left over from priority mode, no standby ever confirms for a quorum.
         if (running.kind() == SyncNames.Kind.PRIORITY && !running.members().isEmpty()) {
             var sameAsAny = new QuorumPlanner.Step.Names(running.number(), running.members());
-            SyncStep possible = possible(sameAsAny);
+            SyncStep possible = ifSafe(sameAsAny);
             if (possible != null) {
                 return possible;
             }
         }
-        return steps.isEmpty() ? atRest() : await();
+        return steps.isEmpty() ? afterLastStep() : await();
     }
 
     /// Adds new standbys before the absent ones are removed. In the other order, commits would wait for fewer standbys
     /// in between, or for none.
-    private @Nullable SyncStep widen() {
+    private @Nullable SyncStep addStandbysFirst() {
         SortedSet<MemberName> all = running.members();
         long present = all.stream().filter(candidates.active()::contains).count();
         int number = Math.min(running.number(), all.size());
@@ -71,11 +71,11 @@ public record QuorumSteps(
             return new SyncStep.WriteKey(
                     SyncState.of(me, voters, key.quorum() + voters.size() - key.standbys().size()));
         }
-        return possible(new QuorumPlanner.Step.Names(number, all));
+        return ifSafe(new QuorumPlanner.Step.Names(number, all));
     }
 
     /// Returns the step for when the plan is empty.
-    private SyncStep atRest() {
+    private SyncStep afterLastStep() {
         int active = candidates.active().size();
         boolean nobody = active == 0 && key.standbys().isEmpty();
         if (nobody && !mode.isStrict() && running.kind() != SyncNames.Kind.OFF) {
@@ -91,9 +91,9 @@ public record QuorumSteps(
     }
 
     /// Returns a step of the plan if it is safe while the preceding steps are blocked.
-    private @Nullable SyncStep possible(QuorumPlanner.Step step) {
+    private @Nullable SyncStep ifSafe(QuorumPlanner.Step step) {
         return switch (step) {
-            case QuorumPlanner.Step.Key(SyncState state) -> keyThatCovers(state);
+            case QuorumPlanner.Step.Key(SyncState state) -> safeKeyWrite(state);
             case QuorumPlanner.Step.Names(int number, var standbys) -> {
                 // In strict mode, commits also wait between losing the last standby and gaining the
                 // next.
@@ -111,7 +111,7 @@ public record QuorumSteps(
     /// Returns a safe write of the `/sync` key toward the wanted state; null if there is none. Commits from before the
     /// last change of the setting were acknowledged under different rules. Until the standbys have confirmed, the
     /// quorum must be large enough to cover those commits too.
-    private @Nullable SyncStep keyThatCovers(SyncState wanted) {
+    private @Nullable SyncStep safeKeyWrite(SyncState wanted) {
         int least =
                 QuorumPlanner.leastQuorum(me, key, wanted.standbys(), candidates.memory().ready());
         int quorum = Math.max(wanted.quorum(), least);

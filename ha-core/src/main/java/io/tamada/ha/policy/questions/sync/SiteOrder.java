@@ -3,7 +3,7 @@ package io.tamada.ha.policy.questions.sync;
 import io.tamada.ha.model.CrossSiteMode;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.internal.Sites;
-import io.tamada.ha.policy.questions.Knowledge;
+import io.tamada.ha.policy.questions.DecisionInput;
 import io.tamada.ha.policy.state.StandbyRow;
 import java.util.Comparator;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param own the primary's site; null for none
 public record SiteOrder(CrossSiteMode mode, @Nullable String own) {
 
-    public static SiteOrder of(Knowledge k) {
+    public static SiteOrder of(DecisionInput k) {
         MemberStatus leader = k.seen().viewOrEmpty().leaderMember();
         String site = k.seen().lease() != null || leader == null ? k.seen().site() : leader.site();
         return new SiteOrder(
@@ -46,14 +46,14 @@ public record SiteOrder(CrossSiteMode mode, @Nullable String own) {
         Comparator<StandbyRow> order =
                 mode == CrossSiteMode.BALANCED
                         ? usableFirst
-                                .thenComparingLong(row -> turn(rows, row))
+                                .thenComparingLong(row -> rankWithinSite(rows, row))
                                 .thenComparing(row -> Objects.equals(row.site(), own))
                         : usableFirst.thenComparing(row -> !prefers(row.site()));
         return rows.stream().filter(row -> allows(row.site())).sorted(order).toList();
     }
 
     /// Returns how many standbys of its site precede this one.
-    private static long turn(List<StandbyRow> rows, StandbyRow row) {
+    private static long rankWithinSite(List<StandbyRow> rows, StandbyRow row) {
         return rows.stream()
                 .takeWhile(other -> !other.equals(row))
                 .filter(other -> Objects.equals(other.site(), row.site()))

@@ -9,8 +9,8 @@ import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Tags;
 import io.tamada.ha.model.WalSender;
-import io.tamada.ha.policy.questions.Knowledge;
-import io.tamada.ha.policy.questions.election.Obstacles;
+import io.tamada.ha.policy.questions.DecisionInput;
+import io.tamada.ha.policy.questions.election.PromotionObstacles;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.state.RequestState;
@@ -39,17 +39,17 @@ import org.jspecify.annotations.Nullable;
 public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, SyncMemory memory) {
 
     public static SyncCandidates of(
-            Knowledge k, ClusterView view, LocalPostgres.Primary p, boolean quorum, int wanted) {
+            DecisionInput k, ClusterView view, LocalPostgres.Primary p, boolean quorum, int wanted) {
         SiteOrder sites = SiteOrder.of(k);
         Stalls stalls = k.memory().replication().stalls();
         List<StandbyRow> rows = new ArrayList<>(stalls.ordered(eligible(k, view, p)));
         rows.sort(Comparator.comparing(row -> !isNextLeader(k, row)));
-        List<StandbyRow> unreported = unreported(k, view, p);
+        List<StandbyRow> unreported = acknowledgingWithoutReport(k, view, p);
         // A quorum includes more standbys than wanted only if they can be promoted. Any of them may acknowledge a
         // commit, so the additional ones must also be in a preferred site.
 
         Set<MemberName> active = new TreeSet<>();
-        if (k.memory().agent().keysMayReturn(k.seen())) {
+        if (k.memory().agent().mayMemberKeysReturn(k.seen())) {
             unreported.forEach(row -> active.add(row.name()));
         }
         for (StandbyRow row : rows) {
@@ -68,7 +68,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
             }
         }
         rows.addAll(unreported);
-        SyncMemory memory = remembered(k, view, p, rows, quorum);
+        SyncMemory memory = updatedMemory(k, view, p, rows, quorum);
         Set<MemberName> confirmed = new TreeSet<>(memory.ready());
         confirmed.retainAll(active);
         if (!quorum) {
@@ -81,7 +81,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
 
     /// Whether this standby is the candidate of a switchover and has caught up. It is then chosen first; before that,
     /// commits would wait for it.
-    private static boolean isNextLeader(Knowledge k, StandbyRow row) {
+    private static boolean isNextLeader(DecisionInput k, StandbyRow row) {
         RequestState.Pending pending = k.memory().requests().pending();
         RequestState.Joining joining = pending == null ? null : pending.joining();
         return joining != null
@@ -94,11 +94,11 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
 
     /// Returns the standbys that may be synchronous, best first, whether or not they have stalled.
     public static List<StandbyRow> eligible(
-            Knowledge k, ClusterView view, LocalPostgres.Primary p) {
+            DecisionInput k, ClusterView view, LocalPostgres.Primary p) {
         return SiteOrder.of(k).apply(withinLag(k, p, rows(k, view, p)));
     }
 
-    private static List<StandbyRow> rows(Knowledge k, ClusterView view, LocalPostgres.Primary p) {
+    private static List<StandbyRow> rows(DecisionInput k, ClusterView view, LocalPostgres.Primary p) {
         Map<String, MemberStatus> byName = new HashMap<>();
         for (MemberStatus m : view.members().values()) {
             byName.put(m.name().value().toLowerCase(Locale.ROOT), m);
@@ -116,7 +116,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
                             new StandbyRow(
                                     m.name(),
                                     m.tags(),
-                                    Obstacles.mayLead(m),
+                                    PromotionObstacles.mayLead(m),
                                     m.site(),
                                     sender.syncState(),
                                     position));
@@ -125,7 +125,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
         }
         rows.remove(k.me());
         rows.keySet().removeAll(ApplicationNameConflicts.excluded(k, view));
-        rows.values().removeIf(row -> isAboutToLeave(view, row, streaming));
+        rows.values().removeIf(row -> isAboutToCascade(view, row, streaming));
         return sorted(rows);
     }
 
@@ -141,8 +141,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
 
     /// Returns the synchronous standbys that acknowledge commits, although no member key reports
     /// that they run.
-    private static List<StandbyRow> unreported(
-            Knowledge k, ClusterView view, LocalPostgres.Primary p) {
+    private static List<StandbyRow> acknowledgingWithoutReport(
+            DecisionInput k, ClusterView view, LocalPostgres.Primary p) {
         List<StandbyRow> rows = new ArrayList<>();
         for (MemberName name : view.sync().value().standbys()) {
             MemberStatus member = view.member(name);
@@ -172,9 +172,9 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
 
     /// Whether the standby is about to switch from this primary to its `replicatefrom` member, which it does once that
     /// member receives this primary's WAL.
-    private static boolean isAboutToLeave(
+    private static boolean isAboutToCascade(
             ClusterView view, StandbyRow row, Set<MemberName> streaming) {
-        MemberName relay = Upstreams.preferred(view, row.name(), row.tags());
+        MemberName relay = Upstreams.replicateFromMember(view, row.name(), row.tags());
         return relay != null
                 && !Collections.disjoint(streaming, Upstreams.chain(view, relay))
                 && (streaming.contains(relay) || Eligibility.receivesWal(view.member(relay)));
@@ -207,7 +207,7 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
     /// Removes the standbys that lag by more than `maximum_lag_on_syncnode`. Lag is measured against the most advanced
     /// standby, or against the primary if there is only one.
     private static List<StandbyRow> withinLag(
-            Knowledge k, LocalPostgres.Primary p, List<StandbyRow> rows) {
+            DecisionInput k, LocalPostgres.Primary p, List<StandbyRow> rows) {
         long limit = k.seen().settings().maximumLagOnSyncnode();
         if (limit <= 0 || rows.isEmpty()) {
             return rows;
@@ -221,8 +221,8 @@ public record SyncCandidates(Set<MemberName> active, Set<MemberName> confirmed, 
 
     /// Updates the set of ready standbys. A standby is ready once it has all WAL that existed when the setting last
     /// changed. Every later commit was acknowledged under the current setting.
-    private static SyncMemory remembered(
-            Knowledge k,
+    private static SyncMemory updatedMemory(
+            DecisionInput k,
             ClusterView view,
             LocalPostgres.Primary p,
             List<StandbyRow> rows,

@@ -12,7 +12,7 @@ public sealed interface SyncStep {
     record Await(String what) implements SyncStep {}
 
     /// Commits wait because strict mode is on and too few standbys are available.
-    record Lacking() implements SyncStep {}
+    record TooFewStandbys() implements SyncStep {}
 
     record WriteKey(SyncState state) implements SyncStep {}
 

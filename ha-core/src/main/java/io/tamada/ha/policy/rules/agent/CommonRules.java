@@ -26,14 +26,14 @@ public final class CommonRules {
             new Stop(Stop.Mode.FAST, false, null, Stop.Reason.SHUTDOWN);
 
     /// How long a shutdown started outside the agent may take before the agent completes it.
-    private static final Duration FOREIGN_SHUTDOWN = Duration.ofSeconds(5);
+    private static final Duration EXTERNAL_SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
     private CommonRules() {}
 
     /// Applies the dynamic configuration if it has changed, even while the server is down. The next clone or start uses
     /// the new configuration, so a setting that prevents startup can be corrected.
     public static @Nullable Decision configure(DecisionContext d) {
-        if (d.seen.settings().equals(d.memory.agent.configured()) || !d.notYet(Rule.CONFIGURE)) {
+        if (d.seen.settings().equals(d.memory.agent.configured()) || !d.hasNotFired(Rule.CONFIGURE)) {
             return null;
         }
         d.memory.agent = d.memory.agent.withConfigured(d.seen.settings());
@@ -50,7 +50,7 @@ public final class CommonRules {
         return configure(d);
     }
 
-    public static @Nullable Decision perform(DecisionContext d, ClusterView view) {
+    public static @Nullable Decision configureAndSyncSlots(DecisionContext d, ClusterView view) {
         Decision configure = configureUntilDone(d);
         return configure != null ? configure : slots(d, view, false);
     }
@@ -61,7 +61,7 @@ public final class CommonRules {
         if (server == null
                 || d.seen.facts().refusesQueries()
                 || !d.seen.settings().useSlots()
-                || !d.notYet(Rule.SYNC_SLOTS)) {
+                || !d.hasNotFired(Rule.SYNC_SLOTS)) {
             return null;
         }
         SlotPlan full = new SlotPlanner(d, view).plan();
@@ -72,7 +72,7 @@ public final class CommonRules {
                     return slot == null
                             || slot.lost()
                             || slot.position() == null
-                            || !SlotComparison.isOfKind(wanted.getValue().definition(), slot);
+                            || !SlotComparison.matchesDefinition(wanted.getValue().definition(), slot);
                 });
         SlotPlan plan = new SlotPlan(existing, full.ignored(), true, false);
         return SlotComparison.isSatisfied(plan, server.slots(), false)
@@ -85,7 +85,7 @@ public final class CommonRules {
         if (server == null
                 || d.seen.facts().refusesQueries()
                 || view.config() == null
-                || !d.notYet(Rule.SYNC_SLOTS)) {
+                || !d.hasNotFired(Rule.SYNC_SLOTS)) {
             return null;
         }
         SlotPlanner planner = new SlotPlanner(d, view);
@@ -99,11 +99,11 @@ public final class CommonRules {
         if (recorded && SlotComparison.isSatisfied(plan, server.slots(), standby)) {
             return null;
         }
-        boolean merelyBehind =
+        boolean onlyNeedsAdvance =
                 SlotComparison.isSatisfied(plan.withoutPositions(), server.slots(), standby);
         return d.operate(
                 Rule.SYNC_SLOTS,
-                new PostgresOrder.SyncSlots(merelyBehind ? plan.keepingUnknown() : plan));
+                new PostgresOrder.SyncSlots(onlyNeedsAdvance ? plan.keepingUnknown() : plan));
     }
 
     /// Turns a shutdown that was started outside the agent into a fast shutdown. A smart shutdown waits for the last
@@ -112,7 +112,7 @@ public final class CommonRules {
     /// @return null unless such a shutdown has lasted too long
     public static @Nullable Decision completeShutdown(DecisionContext d) {
         return d.permits(Rule.COMPLETE_SHUTDOWN)
-                        && d.hasLasted(d.memory.waits.stopping(), FOREIGN_SHUTDOWN)
+                        && d.hasLasted(d.memory.waits.stopping(), EXTERNAL_SHUTDOWN_TIMEOUT)
                 ? d.begin(Rule.COMPLETE_SHUTDOWN, STOP)
                 : null;
     }

@@ -40,7 +40,7 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         Decision planned = scheduledRestart();
         if (planned == null && !d.memory.requests.awaitsRestartTurn()) {
             // No stop is pending any more, so this standby may be synchronous again.
-            d.memory.requests = d.memory.requests.releasesSyncDuty(d.seen, false);
+            d.memory.requests = d.memory.requests.withSyncRemovalRequested(d.seen, false);
         }
         return planned;
     }
@@ -81,8 +81,8 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         if (server != null && !matches(server, filter)) {
             return refuse(id, Reason.CONDITIONS_NOT_MET, "restart conditions are not satisfied");
         }
-        Decision duty = SyncStandbyRelease.request(d, view);
-        return duty != null ? duty : begin(filter, id);
+        Decision syncRemoval = SyncStandbyRelease.request(d, view);
+        return syncRemoval != null ? syncRemoval : begin(filter, id);
     }
 
     /// Returns why a server that does not respond cannot be restarted in its current role; null if
@@ -103,9 +103,9 @@ public record RequestRules(DecisionContext d, ClusterView view) {
     }
 
     private Decision begin(RestartFilter filter, @Nullable Long id) {
-        d.memory.start = d.memory.start.requested(filter.timeout());
+        d.memory.start = d.memory.start.withRequestedTimeout(filter.timeout());
         PostgresTask restart = new PostgresTask.Restart(null, d.startTimeout());
-        return d.said(new Decision.Begin(Rule.RESTART, restart, id));
+        return d.withMessage(new Decision.Begin(Rule.RESTART, restart, id));
     }
 
     private boolean matches(LocalPostgres.Server server, RestartFilter filter) {
@@ -167,7 +167,7 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         }
         if (!server.postmasterStart().equals(planned.postmasterStart())) {
             d.memory.requests = d.memory.requests.schedule(null);
-            return d.pass(
+            return d.skipBecause(
                     "cancelled the scheduled restart: PostgreSQL was restarted in the meantime");
         }
         Duration late = Duration.between(planned.at(), d.seen.wall());
@@ -178,13 +178,13 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         boolean begun = d.memory.requests.syncDutyReleasedAtNanos() != null;
         if (!begun && d.isTooLate(late)) {
             d.memory.requests = d.memory.requests.schedule(null);
-            return d.pass(
+            return d.skipBecause(
                     "discarded the scheduled restart: its time %s is too far in the past"
                             .formatted(planned.at()));
         }
-        Decision duty = SyncStandbyRelease.request(d, view);
-        if (duty != null) {
-            return duty;
+        Decision syncRemoval = SyncStandbyRelease.request(d, view);
+        if (syncRemoval != null) {
+            return syncRemoval;
         }
         d.memory.requests = d.memory.requests.schedule(null);
         return matches(server, planned.filter()) ? begin(planned.filter(), null) : null;
@@ -207,8 +207,8 @@ public record RequestRules(DecisionContext d, ClusterView view) {
             return refuse(id, Reason.NO_LEADER, "Cluster has no leader, can not reinitialize");
         }
         PostgresTask copy = new PostgresTask.Reinitialize(source, fromLeader);
-        Decision duty = SyncStandbyRelease.beforeReplacement(d, view);
-        return duty != null ? duty : d.said(new Decision.Begin(Rule.REINITIALIZE, copy, id));
+        Decision syncRemoval = SyncStandbyRelease.beforeReplacement(d, view);
+        return syncRemoval != null ? syncRemoval : d.withMessage(new Decision.Begin(Rule.REINITIALIZE, copy, id));
     }
 
     /// Returns the source for a reinitialization while there is no leader. A standby cluster may have no member that
@@ -218,24 +218,24 @@ public record RequestRules(DecisionContext d, ClusterView view) {
         boolean unusable =
                 d.seen.postgres() instanceof LocalPostgres.NoData
                         || d.seen.data().interrupted() == DataFacts.Interrupted.REWIND;
-        return unusable ? Upstreams.authority(d, view, null) : Upstream.none();
+        return unusable ? Upstreams.comparisonSource(d, view, null) : Upstream.none();
     }
 
     private Decision remove(MemberName name, long id) {
         if (d.seen.lease() == null) {
             return refuse(id, Reason.NOT_READY, "only the leader can remove a member");
         }
-        d.memory.leader = d.memory.leader.expires(d.seen, SlotNames.of(name));
+        d.memory.leader = d.memory.leader.withSlotExpired(d.seen, SlotNames.of(name));
         return done(id);
     }
 
     private Decision refuse(long id, Reason reason, String text) {
-        return d.said(
+        return d.withMessage(
                 new Decision.Answer(Rule.REFUSE_REQUEST, id, new Refused(reason, text)), text);
     }
 
     private Decision done(long id) {
-        return d.said(
+        return d.withMessage(
                 new Decision.Answer(Rule.ACCEPT_REQUEST, id, new OperatorRequest.Outcome.Done()));
     }
 }

@@ -11,7 +11,7 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.questions.DuplicateName;
 import io.tamada.ha.policy.questions.FailsafeView;
 import io.tamada.ha.policy.questions.Situation;
-import io.tamada.ha.policy.questions.recovery.Connections;
+import io.tamada.ha.policy.questions.recovery.ConnectionFailures;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.rules.standby.FollowerRules;
@@ -30,10 +30,10 @@ public final class RoutineWork {
     private static final Duration WAIT_MIN = Duration.ofMillis(500);
 
     /// A normal election completes within this time.
-    private static final Duration ELECTION = Duration.ofSeconds(2);
+    private static final Duration USUAL_ELECTION_TIME = Duration.ofSeconds(2);
 
     /// An operation on PostgreSQL may take this long, and must not delay a demotion.
-    private static final Duration ORDER = Duration.ofSeconds(6);
+    private static final Duration MAX_OPERATION_TIME = Duration.ofSeconds(6);
 
     private static final Set<Rule> CANNOT_LEAD =
             EnumSet.of(
@@ -49,7 +49,7 @@ public final class RoutineWork {
     private RoutineWork() {}
 
     /// @return null if there is nothing to do but wait
-    public static @Nullable Decision during(
+    public static @Nullable Decision whileWaiting(
             DecisionContext d, Situation situation, Decision.Hold hold) {
         if (hold.atMost().compareTo(WAIT_MIN) < 0
                 || d.seen.leaving()
@@ -59,9 +59,9 @@ public final class RoutineWork {
             return null;
         }
         if (d.seen.postgres().running() == null) {
-            return Connections.mayNeedOtherSettings(d.seen) ? CommonRules.configure(d) : null;
+            return ConnectionFailures.mayNeedOtherSettings(d.seen) ? CommonRules.configure(d) : null;
         }
-        if (situation instanceof Situation.StoreSilent && hasTime(d, hold)) {
+        if (situation instanceof Situation.DcsUnreachable && hasTime(d, hold)) {
             return withoutDcs(d);
         }
         return situation instanceof Situation.Leaderless(ClusterView view)
@@ -82,7 +82,7 @@ public final class RoutineWork {
         return !d.seen.isWritable()
                 || !d.permits(Rule.STOP_BEFORE_EDGE)
                 || hold.rule() == Rule.LEADS_BY_CONSENT
-                || d.entitledFor().compareTo(LeaseMargins.stop(d.effectiveTtl()).plus(ORDER)) > 0;
+                || d.writeTimeLeft().compareTo(LeaseMargins.stop(d.effectiveTtl()).plus(MAX_OPERATION_TIME)) > 0;
     }
 
     private static @Nullable Decision withoutDcs(DecisionContext d) {
@@ -96,14 +96,14 @@ public final class RoutineWork {
         if (answers != null) {
             return CommonRules.advanceSlots(d, FailsafeView.withAnswers(last, answers));
         }
-        return d.seen.bindingPromise() instanceof FailsafePromise(var ping, _, _)
+        return d.seen.unexpiredConsent() instanceof FailsafePromise(var ping, _, _)
                 ? CommonRules.advanceSlots(d, FailsafeView.withRequest(last, ping))
                 : null;
     }
 
     private static @Nullable Decision withoutLeader(
             DecisionContext d, ClusterView view, Decision.Hold hold) {
-        if (!d.raceLasts(ELECTION)) {
+        if (!d.raceHasLasted(USUAL_ELECTION_TIME)) {
             return null;
         }
         if (d.standbyCluster()
@@ -111,7 +111,7 @@ public final class RoutineWork {
                 && d.seen.postgres() instanceof LocalPostgres.Standby standby) {
             Upstream wanted = Upstreams.wanted(d, view, null);
             Decision follow =
-                    !wanted.equals(standby.upstream()) ? FollowerRules.repoint(d, wanted) : null;
+                    !wanted.equals(standby.upstream()) ? FollowerRules.changeUpstream(d, wanted) : null;
             if (follow != null) {
                 return follow;
             }
@@ -121,6 +121,6 @@ public final class RoutineWork {
                 () -> CommonRules.configureUntilDone(d),
                 // Unknown slots are kept for one ttl, because the keys of other members may have expired together with
                 // the leader key.
-                () -> CommonRules.slots(d, view, !d.raceLasts(d.ttl())));
+                () -> CommonRules.slots(d, view, !d.raceHasLasted(d.ttl())));
     }
 }

@@ -32,29 +32,29 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
 
     public Decision decide() {
         return d.first(
-                this::refuseOthers,
+                this::refuseOtherRequests,
                 this::cancelStalled,
                 d.seen.lease() != null ? this::leading : this::notLeading);
     }
 
     /// Only one task runs at a time, so other requests are refused. A forced reinitialize cancels
     /// the task.
-    private @Nullable Decision refuseOthers() {
+    private @Nullable Decision refuseOtherRequests() {
         for (PendingRequest pending : d.seen.requests()) {
             if (pending.request() instanceof OperatorRequest.Reinitialize(boolean force, _)
                     && force
                     && d.seen.lease() == null
-                    && d.anotherLeads(view)) {
+                    && d.anotherMemberLeads(view)) {
                 return d.seen.isTaskCancelled()
                         ? null
-                        : d.said(new Decision.Cancel(Rule.CANCEL_FOR_REINITIALIZE));
+                        : d.withMessage(new Decision.Cancel(Rule.CANCEL_FOR_REINITIALIZE));
             }
             if (pending.request() instanceof OperatorRequest.Restart
                     || pending.request() instanceof OperatorRequest.Reinitialize) {
                 var busy =
                         new Refused(
                                 OperatorRequest.Reason.BUSY, task.title() + " already in progress");
-                return d.said(new Decision.Answer(Rule.BUSY_WITH_ANOTHER, pending.id(), busy));
+                return d.withMessage(new Decision.Answer(Rule.BUSY_WITH_ANOTHER, pending.id(), busy));
             }
         }
         return null;
@@ -64,11 +64,11 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
     /// source has left the cluster, because it may be idle while the source writes a checkpoint.
     private @Nullable Decision cancelStalled() {
         Duration unmeasured = d.seen.lease() != null ? elapsed : Duration.ZERO;
-        if (d.seen.isTaskCancelled() || d.stalled(unmeasured).compareTo(d.startTimeout()) <= 0) {
+        if (d.seen.isTaskCancelled() || d.timeWithoutProgress(unmeasured).compareTo(d.startTimeout()) <= 0) {
             return null;
         }
         if (task instanceof PostgresTask.CrashRecovery) {
-            return d.said(new Decision.Cancel(Rule.CRASH_RECOVERY_TOO_SLOW));
+            return d.withMessage(new Decision.Cancel(Rule.CRASH_RECOVERY_TOO_SLOW));
         }
         Upstream source =
                 switch (task) {
@@ -78,28 +78,28 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
                     default -> Upstream.none();
                 };
         return source instanceof Upstream.Member(MemberName name, _) && view.member(name) == null
-                ? d.said(new Decision.Cancel(Rule.COPY_STALLED), name)
+                ? d.withMessage(new Decision.Cancel(Rule.COPY_STALLED), name)
                 : null;
     }
 
     // ---- with the lease
 
     private Decision leading() {
-        StorageFault storage = StorageFaults.certain(d.seen);
+        StorageFault storage = StorageFaults.confirmedFault(d.seen);
         if (storage != null
                 && !storage.answers()
                 && d.permits(Rule.HAND_OVER_STORAGE)
                 && d.seen.postgres().isUp()
                 && !d.seen.isTaskCancelled()) {
             // Waiting for the disk looks like progress, so the task would never end.
-            return d.said(new Decision.Fence(Rule.HAND_OVER_STORAGE), storage.problem());
+            return d.withMessage(new Decision.Fence(Rule.HAND_OVER_STORAGE), storage.problem());
         }
         if (task instanceof PostgresTask.Promote) {
             // In maintenance mode the request is not cleared yet, because only the request permits another attempt if
             // the promotion fails.
             return d.first(
                     () -> d.paused() ? null : LeaderRules.clearWonRequest(d, view),
-                    () -> StalledPromotion.decide(d, view, d.stalled(Duration.ZERO)),
+                    () -> StalledPromotion.decide(d, view, d.timeWithoutProgress(Duration.ZERO)),
                     () -> await(SOON, Rule.KEEPS_LEASE_DURING_TASK));
         }
         if (task instanceof PostgresTask.Stop stop && stop.mode() == Stop.Mode.FAST) {
@@ -126,14 +126,14 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
         if (shutdown == null
                 || d.memory.steppingDown == null
                 || stop.reason() == Stop.Reason.DEMOTE_CLUSTER
-                || !d.notYet(Rule.RELEASE_EARLY)) {
+                || !d.hasNotFired(Rule.RELEASE_EARLY)) {
             return null;
         }
-        return switch (SuccessionRules.whoHasAll(d, view, d.memory.steppingDown, shutdown)) {
-            case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.Yes _ ->
+        return switch (SuccessionRules.findWithShutdownCheckpoint(d, view, d.memory.steppingDown, shutdown)) {
+            case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
+            case SuccessionRules.SuccessorSearch.Yes _ ->
                     Demotion.release(d, Rule.RELEASE_EARLY, shutdown.publish());
-            case SuccessionRules.Answer.No(String reason) -> {
+            case SuccessionRules.SuccessorSearch.No(String reason) -> {
                 d.because("keeping the leader lease until PostgreSQL has stopped: " + reason);
                 yield d.holdFor(VERY_SOON, Rule.STOPS_TO_HAND_OVER, stop.title());
             }
@@ -147,8 +147,8 @@ public record TaskRules(DecisionContext d, ClusterView view, PostgresTask task, 
             return d.holdFor(Duration.ofSeconds(1), Rule.TASK_RUNS, task.title());
         }
         if (task instanceof PostgresTask.Promote && !d.seen.isTaskCancelled()) {
-            d.memory.rewind = d.memory.rewind.suspect();
-            return d.said(new Decision.Cancel(Rule.LOST_LEASE_BEFORE_PROMOTE));
+            d.memory.rewind = d.memory.rewind.requireComparison();
+            return d.withMessage(new Decision.Cancel(Rule.LOST_LEASE_BEFORE_PROMOTE));
         }
         boolean writable =
                 task instanceof PostgresTask.StartPrimary || d.seen.postgres().mayAcceptWrites();

@@ -42,10 +42,10 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
         if (!d.permits(Rule.CLONE)) {
             return d.hold(Rule.EMPTY_IN_PAUSE);
         }
-        if (d.applied(Rule.WIN_BOOTSTRAP)) {
+        if (d.wasApplied(Rule.WIN_BOOTSTRAP)) {
             return create();
         }
-        Decision restore = RestoreFirst.decide(d, view);
+        Decision restore = RestoreWaitRules.decide(d, view);
         if (restore != null) {
             return restore;
         }
@@ -53,7 +53,7 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
                 && view.initialization() instanceof Initialization.Absent
                 && d.seen.me().mayInitialize()
                 && !d.seen.me().tags().noFailover()
-                && d.notYet(Rule.WIN_BOOTSTRAP)) {
+                && d.hasNotFired(Rule.WIN_BOOTSTRAP)) {
             return d.write(
                     Rule.WIN_BOOTSTRAP, new DcsEntry.Initialize(null), Precondition.absent());
         }
@@ -88,13 +88,13 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
             return d.begin(
                     Rule.CLONE_WITHOUT_LEADER, new PostgresTask.Clone(Upstream.none(), false));
         }
-        Decision claim = abandonedClaim();
+        Decision claim = deleteAbandonedInitializeKey();
         return claim != null ? claim : d.holdFor(SOON, Rule.WAIT_FOR_BOOTSTRAP);
     }
 
     /// Deletes the initialize key of an abandoned bootstrap, after no member has worked on it for one ttl. The key does
     /// not expire when its owner fails.
-    private @Nullable Decision abandonedClaim() {
+    private @Nullable Decision deleteAbandonedInitializeKey() {
         boolean idle =
                 view.isLeaderless()
                         && view.members().values().stream()
@@ -107,7 +107,7 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
         BootstrapState.IdleClaim known = d.memory.bootstrap.idleClaim();
         return known != null
                         && d.hasElapsed(known.sinceNanos(), d.ttl())
-                        && d.notYet(Rule.BOOTSTRAP_ABANDONED)
+                        && d.hasNotFired(Rule.BOOTSTRAP_ABANDONED)
                 ? d.delete(
                         Rule.BOOTSTRAP_ABANDONED, DcsKey.INITIALIZE, Precondition.at(known.claim()))
                 : null;
@@ -167,22 +167,22 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
         if (d.outcome(Rule.BOOTSTRAP_GUARD) instanceof Outcome.OfGuard(boolean ok) && !ok) {
             return interrupted();
         }
-        if (d.notYet(Rule.BOOTSTRAP_GUARD)) {
-            return d.said(new Decision.Guard(Rule.BOOTSTRAP_GUARD, true));
+        if (d.hasNotFired(Rule.BOOTSTRAP_GUARD)) {
+            return d.withMessage(new Decision.Guard(Rule.BOOTSTRAP_GUARD, true));
         }
-        if (d.notYet(Rule.BOOTSTRAP_IDENTITY)) {
+        if (d.hasNotFired(Rule.BOOTSTRAP_IDENTITY)) {
             var identity = new DcsEntry.Initialize(server.systemId());
             Precondition when = unlessFinishedElsewhere(view);
             Decision leftover = view.systemId() == null ? LeftoverKeys.delete(d, view) : null;
             return leftover != null ? leftover : d.write(Rule.BOOTSTRAP_IDENTITY, identity, when);
         }
-        if (d.applied(Rule.BOOTSTRAP_IDENTITY) && d.notYet(Rule.BOOTSTRAP_CONFIG)) {
+        if (d.wasApplied(Rule.BOOTSTRAP_IDENTITY) && d.hasNotFired(Rule.BOOTSTRAP_CONFIG)) {
             return d.overwrite(Rule.BOOTSTRAP_CONFIG, new DcsEntry.Config(d.seen.ownConfig()));
         }
-        if (d.applied(Rule.BOOTSTRAP_CONFIG) && d.notYet(Rule.BOOTSTRAP_LEAD)) {
+        if (d.wasApplied(Rule.BOOTSTRAP_CONFIG) && d.hasNotFired(Rule.BOOTSTRAP_LEAD)) {
             return d.acquire(Rule.BOOTSTRAP_LEAD, LeaseRequest.Mode.TAKE);
         }
-        if (d.granted(Rule.BOOTSTRAP_LEAD)) {
+        if (d.wasGranted(Rule.BOOTSTRAP_LEAD)) {
             d.memory.bootstrap = d.memory.bootstrap.enter(BootstrapState.Phase.NONE);
 
             MemberRole role = d.standbyCluster() ? MemberRole.STANDBY_LEADER : MemberRole.PRIMARY;
@@ -208,14 +208,14 @@ public record BootstrapRules(DecisionContext d, ClusterView view) {
 
         SystemId mine = d.seen.postgres().systemId();
         SystemId theirs = view.systemId();
-        return d.anotherLeads(view) || (mine != null && theirs != null && !mine.equals(theirs));
+        return d.anotherMemberLeads(view) || (mine != null && theirs != null && !mine.equals(theirs));
     }
 
     private Decision failed() {
         if (d.seen.task() instanceof TaskView.Ended(PostgresTask.DiscardBootstrap _, _)) {
-            return d.said(new Decision.Exit(Rule.BOOTSTRAP_FAILED, 1));
+            return d.withMessage(new Decision.Exit(Rule.BOOTSTRAP_FAILED, 1));
         }
-        if (d.notYet(Rule.BOOTSTRAP_CANCEL) && !belongsToAnother()) {
+        if (d.hasNotFired(Rule.BOOTSTRAP_CANCEL) && !belongsToAnother()) {
             return d.delete(Rule.BOOTSTRAP_CANCEL, DcsKey.INITIALIZE, Precondition.whatever());
         }
         return d.begin(Rule.BOOTSTRAP_DISCARD, new PostgresTask.DiscardBootstrap());

@@ -23,12 +23,12 @@ public final class DuplicateNameRules {
         }
         if (d.seen.postgres().mayAcceptWrites()
                 && d.permits(Rule.FENCE_WITHOUT_LEASE)
-                && d.notYet(Rule.FENCE_WITHOUT_LEASE)) {
+                && d.hasNotFired(Rule.FENCE_WITHOUT_LEASE)) {
             return Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE);
         }
         // Consul may keep a dead session for twice its ttl.
         return d.hasLasted(d.memory.waits.nameTaken(), d.ttl().multipliedBy(2).plus(d.loopWait()))
-                ? d.said(new Decision.Exit(Rule.DUPLICATE_NAME, 1))
+                ? d.withMessage(new Decision.Exit(Rule.DUPLICATE_NAME, 1))
                 : d.holdFor(SOON, Rule.WAIT_FOR_OWN_KEY);
     }
 }

@@ -5,7 +5,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.Situation;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.rules.agent.CommonRules;
@@ -43,11 +43,11 @@ public final class InterruptedWorkRules {
         if (d.mayRelease(Rule.RELEASE_CANNOT_START)) {
             return d.release(Rule.RELEASE_CANNOT_START, null);
         }
-        Upstream source = Upstreams.authority(d, view, view.leaderName());
-        boolean available = !source.isNone() && RewindRules.canAnswer(view, source);
+        Upstream source = Upstreams.comparisonSource(d, view, view.leaderName());
+        boolean available = !source.isNone() && RewindRules.canBeCompared(view, source);
         if (available
                 && d.permits(Rule.CLONE_AFTER_REWIND_FAILED)
-                && Problems.mayCloneAfterFailure(d.seen)) {
+                && LocalProblems.mayCloneAfterFailure(d.seen)) {
             return RewindRules.reinitialize(
                     d, Rule.CLONE_AFTER_REWIND_FAILED, source, "it was interrupted");
         }

@@ -19,7 +19,7 @@ final class LeftoverKeys {
 
     /// @return null if no key is left, or a deletion failed
     static @Nullable Decision delete(DecisionContext d, ClusterView view) {
-        if (!d.notYet(Rule.DELETE_LEFTOVER_KEY) && !d.applied(Rule.DELETE_LEFTOVER_KEY)) {
+        if (!d.hasNotFired(Rule.DELETE_LEFTOVER_KEY) && !d.wasApplied(Rule.DELETE_LEFTOVER_KEY)) {
             return null;
         }
         DcsKey key = first(view);

@@ -17,16 +17,16 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.election.Candidates;
 import io.tamada.ha.policy.questions.election.FailoverRequests;
 import io.tamada.ha.policy.questions.election.FailsafeMembers;
-import io.tamada.ha.policy.questions.election.Origins;
-import io.tamada.ha.policy.questions.election.RecordCheck;
+import io.tamada.ha.policy.questions.election.TimelineOrigins;
+import io.tamada.ha.policy.questions.election.ClusterRecordCheck;
 import io.tamada.ha.policy.questions.election.Timelines;
-import io.tamada.ha.policy.questions.recovery.Connections;
+import io.tamada.ha.policy.questions.recovery.ConnectionFailures;
 import io.tamada.ha.policy.questions.recovery.StorageFaults;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.rules.leader.SwitchoverRules;
 import io.tamada.ha.policy.rules.lease.Demotion;
 import io.tamada.ha.policy.rules.lease.VanishedLease;
-import io.tamada.ha.policy.rules.lease.Votes;
+import io.tamada.ha.policy.rules.lease.FailsafeVotes;
 import io.tamada.ha.policy.state.StandbyState;
 import java.time.Duration;
 import java.util.Collection;
@@ -41,13 +41,13 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
 
     public Decision decide() {
         d.memory.election =
-                d.memory.election.racesSince(d.seen.since(d.memory.election.sinceNanos(), true));
+                d.memory.election.withRaceStart(d.seen.holdsSince(d.memory.election.sinceNanos(), true));
         return switch (d.seen.postgres()) {
             case LocalPostgres.Primary _ -> primary();
             case LocalPostgres.Unresponsive u
                     when u.wasPrimary()
                             && u.control() != null
-                            && Connections.mayBeServing(d.seen) ->
+                            && ConnectionFailures.mayBeServing(d.seen) ->
                     primary();
             case LocalPostgres.Standby standby -> standby(standby);
             case LocalPostgres.Starting _, LocalPostgres.Stopping _, LocalPostgres.Unresponsive _ ->
@@ -71,28 +71,28 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         if (d.permits(Rule.FENCE_OLD_TIMELINE) && timeline < stored.timeline()) {
             return Demotion.fence(d, Rule.FENCE_OLD_TIMELINE, timeline, stored.timeline());
         }
-        if (d.permits(Rule.FENCE_UNAUTHORIZED_PRIMARY) && Origins.isUnauthorized(d.seen)) {
+        if (d.permits(Rule.FENCE_UNAUTHORIZED_PRIMARY) && TimelineOrigins.isUnauthorized(d.seen)) {
             return Demotion.fence(d, Rule.FENCE_UNAUTHORIZED_PRIMARY);
         }
-        Decision lease = retake();
+        Decision lease = acquireWithoutElection();
         if (lease != null) {
             return lease;
         }
         if (!d.permits(Rule.FENCE_WITHOUT_LEASE)) {
             return d.hold(Rule.PRIMARY_WITHOUT_LEASE_IN_PAUSE);
         }
-        Decision again = isForeign() ? null : VanishedLease.tryAgain(d);
+        Decision again = isForeign() ? null : VanishedLease.retryDuringGrace(d);
         return again != null ? again : Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE);
     }
 
     /// Acquires the lease without an election, for a server that has the leader's role already.
-    private @Nullable Decision retake() {
+    private @Nullable Decision acquireWithoutElection() {
         Decision lease =
-                d.notYet(Rule.RETAKE_LEASE) && !isForeign()
-                        ? Votes.forLease(d, stored, Rule.RETAKE_LEASE)
+                d.hasNotFired(Rule.RETAKE_LEASE) && !isForeign()
+                        ? FailsafeVotes.acquireLease(d, stored, Rule.RETAKE_LEASE)
                         : null;
         if (lease != null) {
-            d.memory.lease = d.memory.lease.takes(d.seen);
+            d.memory.lease = d.memory.lease.beforeAcquireWithoutElection(d.seen);
         }
         return lease;
     }
@@ -105,16 +105,16 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
     // ---- standby
 
     private Decision standby(LocalPostgres.Standby standby) {
-        ClusterView view = RecordCheck.trusted(d);
+        ClusterView view = ClusterRecordCheck.trustedView(d);
         FailoverRequest request = FailoverRequests.dueRequest(d, view);
         return d.first(
                 () ->
                         d.paused() && request == null && mayHaveLed(view) && followsSource(standby)
-                                ? retake()
+                                ? acquireWithoutElection()
                                 : null,
-                () -> outOfRace(view, request),
+                () -> skipRaceIfIneligible(view, request),
                 () -> VanishedLease.await(d, view, request),
-                () -> giveUpRequest(view),
+                () -> clearTimedOutRequest(view),
                 () -> backoff(standby, request),
                 new LeaderRace(d, view, standby, request)::decide);
     }
@@ -142,17 +142,17 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
     }
 
     /// Checks the conditions that exclude this member regardless of the other members.
-    private @Nullable Decision outOfRace(ClusterView view, @Nullable FailoverRequest request) {
-        boolean iAmAskedFor = request != null && d.me().equals(request.target());
-        if (d.memory.election.staysOutAt(d.seen.now())) {
+    private @Nullable Decision skipRaceIfIneligible(ClusterView view, @Nullable FailoverRequest request) {
+        boolean isRequestedCandidate = request != null && d.me().equals(request.target());
+        if (d.memory.election.isBackingOffAt(d.seen.now())) {
             return d.holdFor(SOON, Rule.RACE_AFTER_FAILED_PROMOTE);
         }
-        Decision promised = forgottenPromise(view);
-        if (promised != null) {
-            return promised;
+        Decision consentWait = waitForConsentBeforeRestart(view);
+        if (consentWait != null) {
+            return consentWait;
         }
         if (d.paused()) {
-            boolean mayLead = iAmAskedFor || FailoverRequests.handedOver(d, view, request);
+            boolean mayLead = isRequestedCandidate || FailoverRequests.hasHandedOver(d, view, request);
             return mayLead && !d.seen.me().tags().noFailover()
                     ? null
                     : d.hold(Rule.NO_RACE_IN_PAUSE);
@@ -163,20 +163,20 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         if (!d.seen.watchdogHealthy()) {
             return d.hold(Rule.NO_RACE_WITHOUT_WATCHDOG);
         }
-        if (Connections.refusesClients(d.seen)) {
+        if (ConnectionFailures.refusesClients(d.seen)) {
             return d.holdFor(SOON, Rule.NO_RACE_WHILE_HUNG);
         }
-        StorageFault storage = StorageFaults.certain(d.seen);
+        StorageFault storage = StorageFaults.confirmedFault(d.seen);
         if (storage != null) {
             return d.hold(Rule.NO_RACE_WITHOUT_STORAGE, storage.problem());
         }
-        Decision unlisted = unlisted(view);
+        Decision unlisted = waitIfNotInFailsafeList(view);
         if (unlisted != null) {
             return unlisted;
         }
-        boolean manual = request instanceof FailoverRequest.Failover && iAmAskedFor;
-        if (Candidates.syncActive(d, view)
-                && !Candidates.quorumActive(d, view)
+        boolean manual = request instanceof FailoverRequest.Failover && isRequestedCandidate;
+        if (Candidates.isSyncActive(d, view)
+                && !Candidates.isQuorumActive(d, view)
                 && !manual
                 && !view.sync().value().includes(d.me())) {
             return d.hold(Rule.NOT_SYNCHRONOUS, view.sync().value().standbys());
@@ -187,16 +187,16 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
     /// Keeps a member outside the failsafe list out of the race, because it cannot know whether a primary is running by
     /// failsafe consent. It may be the only candidate, so it joins after the listed members have had one ttl to take
     /// over, provided that all of them respond as standbys.
-    private @Nullable Decision unlisted(ClusterView view) {
+    private @Nullable Decision waitIfNotInFailsafeList(ClusterView view) {
         Eligibility rules = Candidates.eligibility(d, view);
         if (!rules.isOutOfFailsafe(d.me())) {
             return null;
         }
-        boolean overdue = d.raceLasts(d.ttl());
+        boolean overdue = d.raceHasLasted(d.ttl());
         return d.firstIfAny(
                 () ->
                         FailsafeMembers.mayJoinUnlisted(rules, d.me(), overdue)
-                                ? d.askMissing(
+                                ? d.queryRemainingPeers(
                                         Rule.ASK_FAILSAFE_MEMBERS,
                                         Candidates.failsafePeers(view, d.me()))
                                 : null,
@@ -213,7 +213,7 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
     /// Keeps this member out of the race while consent that it gave before an agent restart may still be valid. The
     /// agent does not store failsafe consent, so for one ttl after startup it assumes that it gave some, unless every
     /// member that could have requested it responds as a standby. In quorum failsafe mode the votes cover this case.
-    private @Nullable Decision forgottenPromise(ClusterView view) {
+    private @Nullable Decision waitForConsentBeforeRestart(ClusterView view) {
 
         if (d.seen.settings().failsafe() == FailsafeMode.OFF
                 || view.failsafe().value().isEmpty()
@@ -223,9 +223,9 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
         }
         Collection<Peer> peers = Candidates.allKnownPeers(d, view).values();
         return d.firstIfAny(
-                () -> d.askMissing(Rule.ASK_PEERS, peers),
+                () -> d.queryRemainingPeers(Rule.ASK_PEERS, peers),
                 () ->
-                        Votes.allOthersFollow(d, view)
+                        FailsafeVotes.allOthersAreStandbys(d, view)
                                 ? null
                                 : d.holdFor(SOON, Rule.PROMISE_MAY_RUN));
     }
@@ -261,13 +261,13 @@ public record ElectionRules(DecisionContext d, ClusterView stored) {
 
     /// Clears a current or scheduled request for this member if it could not take over for a whole
     /// ttl. Patroni members would otherwise wait for it indefinitely.
-    private @Nullable Decision giveUpRequest(ClusterView view) {
+    private @Nullable Decision clearTimedOutRequest(ClusterView view) {
         Versioned<FailoverRequest> key = view.failover();
         return key != null
                         && d.me().equals(key.value().target())
                         && !d.paused()
-                        && FailoverRequests.requestHasHadItsTurn(d)
-                        && d.notYet(Rule.CLEAR_REQUEST)
+                        && FailoverRequests.hasRequestTimedOut(d)
+                        && d.hasNotFired(Rule.CLEAR_REQUEST)
                 ? SwitchoverRules.clear(d, key, "this member cannot be promoted")
                 : null;
     }

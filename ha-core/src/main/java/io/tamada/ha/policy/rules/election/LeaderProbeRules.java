@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderProbeRules {
 
     /// The request ends this long before the lease expires.
-    private static final Duration LEAD = Duration.ofMillis(100);
+    private static final Duration EXPIRY_MARGIN = Duration.ofMillis(100);
 
     private LeaderProbeRules() {}
 
@@ -31,36 +31,36 @@ public final class LeaderProbeRules {
             return null;
         }
         Peer leader = Candidates.allKnownPeers(d, view).get(last.holder());
-        Decision request = leader == null ? null : d.askMissing(Rule.PROBE_LEADER, List.of(leader));
+        Decision request = leader == null ? null : d.queryRemainingPeers(Rule.PROBE_LEADER, List.of(leader));
         long now = d.seen.now();
         LeaderProbe pending = d.memory.cluster.leaderProbe();
         if (request != null) {
             d.memory.cluster =
-                    d.memory.cluster.probed(
+                    d.memory.cluster.withLeaderProbe(
                             new LeaderProbe(last.holder(), now, last.firstSeenNanos(), false));
         } else {
-            long sent = pending == null || d.notYet(Rule.PROBE_LEADER) ? now : pending.sentNanos();
+            long sent = pending == null || d.hasNotFired(Rule.PROBE_LEADER) ? now : pending.sentNanos();
             boolean unreachable = d.answerOf(last.holder()) instanceof PeerAnswer.Silent;
             d.memory.cluster =
-                    d.memory.cluster.probed(new LeaderProbe(last.holder(), sent, now, unreachable));
+                    d.memory.cluster.withLeaderProbe(new LeaderProbe(last.holder(), sent, now, unreachable));
         }
         return request;
     }
 
     /// Shortens a wait so that it ends when the request is due.
-    public static Duration limit(DecisionContext d, Duration wait) {
+    public static Duration shortenWait(DecisionContext d, Duration wait) {
         Duration left = dueIn(d);
         return left != null && left.isPositive() ? Durations.shorter(wait, left) : wait;
     }
 
     /// Shortens the wait after a failed read of the DCS, for as long as the leader's lease lasts. If the leader's host
     /// also ran the DCS leader, the probe becomes due while the DCS holds its own election.
-    public static Duration limitWithoutDcs(DecisionContext d, Duration wait) {
+    public static Duration shortenWaitWithoutDcs(DecisionContext d, Duration wait) {
         Heartbeat last = d.memory.cluster.heartbeat();
         Duration left = dueIn(d);
         return last == null || left == null || d.hasElapsed(last.firstSeenNanos(), last.ttl())
                 ? wait
-                : Durations.shorter(wait, left.isPositive() ? left : LEAD);
+                : Durations.shorter(wait, left.isPositive() ? left : EXPIRY_MARGIN);
     }
 
     /// Returns the time until the next probe; null if the leader publishes no renewals, or has responded since its last
@@ -78,7 +78,7 @@ public final class LeaderProbeRules {
         }
         return last.ttl()
                 .minus(LeaseMargins.peerTimeout(d.seen.settings().timings()))
-                .minus(LEAD)
+                .minus(EXPIRY_MARGIN)
                 .minusNanos(d.seen.now() - last.firstSeenNanos());
     }
 }

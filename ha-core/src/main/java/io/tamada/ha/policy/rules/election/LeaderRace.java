@@ -15,23 +15,23 @@ import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.Upstream;
 import io.tamada.ha.model.internal.Sites;
 import io.tamada.ha.policy.Decision;
-import io.tamada.ha.policy.ElectionFacts;
+import io.tamada.ha.policy.ElectionJournalKeys;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.Handover;
 import io.tamada.ha.policy.questions.election.Ballot;
-import io.tamada.ha.policy.questions.election.Branches;
+import io.tamada.ha.policy.questions.election.TimelineBranches;
 import io.tamada.ha.policy.questions.election.Candidates;
 import io.tamada.ha.policy.questions.election.Contender;
 import io.tamada.ha.policy.questions.election.FailoverRequests;
 import io.tamada.ha.policy.questions.election.LivePeers;
-import io.tamada.ha.policy.questions.election.Race;
-import io.tamada.ha.policy.questions.election.RecordCheck;
+import io.tamada.ha.policy.questions.election.ElectionConditions;
+import io.tamada.ha.policy.questions.election.ClusterRecordCheck;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.questions.election.Veto;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.rules.leader.SuccessionRules;
-import io.tamada.ha.policy.rules.lease.Votes;
+import io.tamada.ha.policy.rules.lease.FailsafeVotes;
 import io.tamada.ha.policy.state.AbandonedWal;
 import io.tamada.ha.policy.state.Heartbeat;
 import io.tamada.ha.policy.state.LeaderTraces;
@@ -64,34 +64,34 @@ record LeaderRace(
     private static final Duration AT_ONCE = Duration.ofMillis(1);
 
     /// How long a race waits for the local and remote WAL receivers to stop.
-    private static final Duration REVOKE_LIMIT = Duration.ofSeconds(1);
+    private static final Duration RECEIVER_STOP_TIMEOUT = Duration.ofSeconds(1);
 
     Decision decide() {
         boolean lossAccepted = request instanceof FailoverRequest.Failover;
-        boolean appointed = request != null && d.me().equals(request.target());
+        boolean isRequestedCandidate = request != null && d.me().equals(request.target());
         boolean hasAll =
                 Handover.isComplete(d, view, request, standby.position())
-                        && !keysAreInDoubt()
-                        && !Candidates.quorumActive(d, view);
-        if (appointed && (lossAccepted || hasAll)) {
+                        && !mayDcsBeOutdated()
+                        && !Candidates.isQuorumActive(d, view);
+        if (isRequestedCandidate && (lossAccepted || hasAll)) {
             // No comparison is needed, except in a switchover in quorum mode, where a single
             // voter may lack commits that others confirmed.
-            String unfit = lossAccepted ? null : unfit();
+            String unfit = lossAccepted ? null : whyNotPromotable();
             return unfit == null ? acquire() : notBest(unfit);
         }
-        Decision revoked = stopReceiver();
-        if (revoked != null) {
-            return revoked;
+        Decision receiverStop = stopReceiver();
+        if (receiverStop != null) {
+            return receiverStop;
         }
         if (Handover.isIncomplete(d, view, request, standby.position())
-                && !FailoverRequests.handedOver(d, view, request)
-                && !d.raceLasts(d.ttl())) {
+                && !FailoverRequests.hasHandedOver(d, view, request)
+                && !d.raceHasLasted(d.ttl())) {
             return notBest("the last WAL of the former leader is missing");
         }
-        if (request != null && !appointed) {
-            return requested(request.target());
+        if (request != null && !isRequestedCandidate) {
+            return raceUnderRequest(request.target());
         }
-        String unfit = unfit();
+        String unfit = whyNotPromotable();
         return unfit != null
                 ? notBest(unfit)
                 : race(racePeers(), FailoverRequests.formerLeader(d, view));
@@ -104,18 +104,18 @@ record LeaderRace(
         }
         String generation = generation();
         boolean published = Objects.equals(d.memory.election.generation(), generation);
-        boolean waitedEnough = d.raceLasts(REVOKE_LIMIT);
+        boolean waitedEnough = d.raceHasLasted(RECEIVER_STOP_TIMEOUT);
         if (published && (!standby.isStreaming() || waitedEnough)) {
             return null;
         }
         boolean attached = standby.isStreaming() || !Upstream.none().equals(standby.upstream());
-        if (attached && d.notYet(Rule.STOP_RECEIVER)) {
+        if (attached && d.hasNotFired(Rule.STOP_RECEIVER)) {
             return d.operate(Rule.STOP_RECEIVER, new PostgresOrder.Follow(Upstream.none(), false));
         }
         if (standby.isStreaming() && !waitedEnough) {
             return d.holdFor(VERY_SOON, Rule.RECEIVER_STOPS);
         }
-        d.memory.election = d.memory.election.positionIsFinal(generation);
+        d.memory.election = d.memory.election.withFinalPositionFor(generation);
         // End the cycle here, so that the position is published as final before peers request it.
         return d.holdFor(AT_ONCE, Rule.POSITION_IS_FINAL);
     }
@@ -130,29 +130,29 @@ record LeaderRace(
                 : "none";
     }
 
-    private Decision requested(@Nullable MemberName target) {
+    private Decision raceUnderRequest(@Nullable MemberName target) {
         Lsn mine = standby.position();
         MemberName from =
                 request instanceof FailoverRequest.Switchover(MemberName leader, _, _, _)
                         ? leader
                         : null;
         Decision waiting =
-                FailoverRequests.requestHasHadItsTurn(d)
+                FailoverRequests.hasRequestTimedOut(d)
                         ? null
                         : target != null ? waitForCandidate(target) : waitForSite(from);
         if (waiting != null) {
             return waiting;
         }
-        String unfit = unfit();
+        String unfit = whyNotPromotable();
         if (unfit != null) {
             return notBest(unfit);
         }
         if (d.paused()) {
             return acquire();
         }
-        boolean quorum = Candidates.quorumActive(d, view);
+        boolean quorum = Candidates.isQuorumActive(d, view);
         if (d.me().equals(from)) {
-            Decision others = leaveItToOthers(mine, target);
+            Decision others = waitForAnotherMember(mine, target);
             if (others != null) {
                 return others;
             }
@@ -163,7 +163,7 @@ record LeaderRace(
         // The successor may have been the leader and then failed. In that case votes are needed to
         // find its acknowledged commits, and the former leader's vote counts.
         boolean all =
-                (quorum && d.raceLasts(REVOKE_LIMIT))
+                (quorum && d.raceHasLasted(RECEIVER_STOP_TIMEOUT))
                         || Handover.isIncomplete(d, view, request, mine);
         Collection<Peer> peers =
                 racePeers().stream().filter(p -> all || !p.name().equals(from)).toList();
@@ -182,7 +182,7 @@ record LeaderRace(
                                 site.equals(Sites.of(view, peer.name()))
                                         && !peer.name().equals(formerLeader))
                         .toList();
-        Decision waiting = d.askMissing(Rule.ASK_CANDIDATE, members);
+        Decision waiting = d.queryRemainingPeers(Rule.ASK_CANDIDATE, members);
         for (int i = 0; waiting == null && i < members.size(); i++) {
             waiting = waitForCandidate(members.get(i).name());
         }
@@ -193,11 +193,11 @@ record LeaderRace(
     private @Nullable Decision waitForCandidate(MemberName target) {
         Peer peer = Candidates.allKnownPeers(d, view).get(target);
         if (peer == null) {
-            return d.pass("the requested candidate " + target + " does not exist");
+            return d.skipBecause("the requested candidate " + target + " does not exist");
         }
         // The leader was lost before it had made the candidate synchronous.
         if (request instanceof FailoverRequest.Switchover && !racePeers().contains(peer)) {
-            return d.pass("the requested candidate " + target + " is not a synchronous standby");
+            return d.skipBecause("the requested candidate " + target + " is not a synchronous standby");
         }
         // A candidate without a member key has probably failed, so all peers are queried with it. If their timeouts ran
         // one after another, this member's own key could expire.
@@ -205,13 +205,13 @@ record LeaderRace(
         if (view.member(target) == null) {
             asked.addAll(racePeers());
         }
-        Decision question = d.askMissing(Rule.ASK_CANDIDATE, asked);
+        Decision question = d.queryRemainingPeers(Rule.ASK_CANDIDATE, asked);
         if (question != null) {
             return question;
         }
         if (d.answerOf(target) instanceof Answered a
                 && request != null
-                && Candidates.eligibility(d, view).admits(request, a)) {
+                && Candidates.eligibility(d, view).acceptsAsCandidate(request, a)) {
             // A candidate that has received all WAL does not stop its receiver for a comparison.
             boolean compares =
                     a.leaseGeneration() != null
@@ -219,28 +219,28 @@ record LeaderRace(
             if (compares
                     && a.position().isBefore(standby.position())
                     && !(request instanceof FailoverRequest.Failover)) {
-                return d.pass(
+                return d.skipBecause(
                         "the requested candidate " + target + " has less WAL than this member");
             }
             return d.holdFor(SOON, Rule.CANDIDATE_GOES_FIRST, target);
         }
-        return d.pass("the requested candidate " + target + " is not healthy");
+        return d.skipBecause("the requested candidate " + target + " is not healthy");
     }
 
     /// Makes the demoted leader wait for another member. It takes over again only if no other member can, or none does
     /// within one ttl.
-    private @Nullable Decision leaveItToOthers(Lsn mine, @Nullable MemberName sickCandidate) {
+    private @Nullable Decision waitForAnotherMember(Lsn mine, @Nullable MemberName unhealthyCandidate) {
         Lsn atLeast = d.standbyCluster() ? null : view.status().optime();
-        return switch (SuccessionRules.ask(d, view, null, sickCandidate, false, mine, atLeast)) {
-            case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.Yes _ when !FailoverRequests.requestHasHadItsTurn(d) ->
+        return switch (SuccessionRules.findSuccessors(d, view, null, unhealthyCandidate, false, mine, atLeast)) {
+            case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
+            case SuccessionRules.SuccessorSearch.Yes _ when !FailoverRequests.hasRequestTimedOut(d) ->
                     d.holdFor(SOON, Rule.OTHERS_GO_FIRST);
-            case SuccessionRules.Answer.Yes _, SuccessionRules.Answer.No _ -> null;
+            case SuccessionRules.SuccessorSearch.Yes _, SuccessionRules.SuccessorSearch.No _ -> null;
         };
     }
 
     private Collection<Peer> racePeers() {
-        boolean sync = Candidates.syncActive(d, view);
+        boolean sync = Candidates.isSyncActive(d, view);
         SyncState state = view.sync().value();
         return Candidates.allKnownPeers(d, view).values().stream()
                 .filter(p -> !sync || state.includes(p.name()))
@@ -248,41 +248,41 @@ record LeaderRace(
     }
 
     private Decision race(Collection<Peer> listed, @Nullable MemberName formerLeader) {
-        Set<MemberName> rivals =
-                LivePeers.rivals(
-                        d, Timelines.number(standby.timeline()), RecordCheck.isOutdated(d));
-        Collection<Peer> peers = withRivals(listed, rivals);
-        Decision question = d.askMissing(Rule.ASK_PEERS, peers);
+        Set<MemberName> unknownTimelineMembers =
+                LivePeers.onUnknownTimeline(
+                        d, Timelines.number(standby.timeline()), ClusterRecordCheck.isOutdated(d));
+        Collection<Peer> peers = peersToCompare(listed, unknownTimelineMembers);
+        Decision question = d.queryRemainingPeers(Rule.ASK_PEERS, peers);
         if (question != null) {
             return question;
         }
-        if (!d.raceLasts(REVOKE_LIMIT) && peers.stream().anyMatch(this::positionMayGrow)) {
+        if (!d.raceHasLasted(RECEIVER_STOP_TIMEOUT) && peers.stream().anyMatch(this::positionMayGrow)) {
             return d.holdFor(VERY_SOON, Rule.POSITIONS_NOT_FINAL);
         }
         MemberName shutDown = shutDown(formerLeader);
         if (shutDown != null) {
             d.because(shutDown + " was the leader and has shut down");
         }
-        notCompared(peers, shutDown);
+        explainUncomparedMembers(peers, shutDown);
         Ballot ballot = ballot(peers);
         peers.stream()
                 .filter(peer -> !peer.name().equals(shutDown))
-                .forEach(peer -> d.because(ballot.standing(peer.name(), d.me())));
-        String reason = ballot.against(d.me());
+                .forEach(peer -> d.because(ballot.describe(peer.name(), d.me())));
+        String reason = ballot.whyNotWinner(d.me());
         if (reason != null) {
             return isNotReady(ballot) && ballot.farAhead() != null
                     ? d.holdFor(SOON, Rule.WAIT_FOR_MEMBER_AHEAD, reason)
                     : notBest(reason);
         }
-        Set<MemberName> unheard = RecordCheck.unheard(d);
-        if (!unheard.isEmpty()) {
-            return d.holdFor(SOON, Rule.DCS_OUTDATED, unheard, standby.position());
+        Set<MemberName> withoutPosition = ClusterRecordCheck.missingPositions(d);
+        if (!withoutPosition.isEmpty()) {
+            return d.holdFor(SOON, Rule.DCS_OUTDATED, withoutPosition, standby.position());
         }
-        Set<MemberName> starting = RecordCheck.stillStarting(d);
+        Set<MemberName> starting = ClusterRecordCheck.stillStarting(d);
         if (!starting.isEmpty()) {
             return d.holdFor(SOON, Rule.WAIT_FOR_MEMBERS, starting);
         }
-        Set<MemberName> awaited = LivePeers.awaitedInRace(d, view, peers, formerLeader, rivals);
+        Set<MemberName> awaited = LivePeers.awaitedInRace(d, view, peers, formerLeader, unknownTimelineMembers);
         return awaited.isEmpty()
                 ? acquire(ballot.farAhead())
                 : d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, awaited);
@@ -292,7 +292,7 @@ record LeaderRace(
     /// waits are measured only while this member has reached it. For a member that is not ready, the wait for the old
     /// lease to expire is included in the ttl that it is given.
     private Ballot ballot(Collection<Peer> peers) {
-        Ballot ballot = ballot(peers, hasWaited(d.ttl()) && d.raceLasts(d.ttl()));
+        Ballot ballot = ballot(peers, hasWaited(d.ttl()) && d.raceHasLasted(d.ttl()));
         return hasWaited(d.ttl()) && isNotReady(ballot) ? ballot(peers, true) : ballot;
     }
 
@@ -303,7 +303,7 @@ record LeaderRace(
     private boolean hasWaited(Duration time) {
         Heartbeat last = d.memory.cluster.heartbeat();
         return d.hasLasted(d.memory.agent.dcsSinceNanos(), time)
-                && (d.raceLasts(time) || (last != null && d.hasLasted(last.vanishedNanos(), time)));
+                && (d.raceHasLasted(time) || (last != null && d.hasLasted(last.vanishedNanos(), time)));
     }
 
     private Ballot ballot(Collection<Peer> peers, boolean overdue) {
@@ -313,16 +313,16 @@ record LeaderRace(
                 Candidates.eligibility(d, view),
                 Stream.concat(Stream.of(d.me()), peers.stream().map(Peer::name)).toList(),
                 name -> Candidates.answerOf(d, name),
-                new Race(overdue, hasWaited(AbandonedWal.WAIT_MIN), lastLeader, request));
+                new ElectionConditions(overdue, hasWaited(AbandonedWal.WAIT_MIN), lastLeader, request));
     }
 
     /// Returns why this member may not be promoted, regardless of the peers; null if it may. The failsafe list and
     /// `/sync` are checked by other rules, because maintenance mode and a request can override them.
-    private @Nullable String unfit() {
+    private @Nullable String whyNotPromotable() {
         String branch =
                 d.standbyCluster()
                         ? null
-                        : Problems.ofOtherBranch(
+                        : LocalProblems.ofOtherBranch(
                                 d.seen, d.memory.rewind, d.memory.cluster.lastHealthy());
         return branch != null
                 ? branch
@@ -335,16 +335,16 @@ record LeaderRace(
                         .orElse(null);
     }
 
-    private boolean keysAreInDoubt() {
-        return d.memory.lease.isDoubted() || RecordCheck.isOutdated(d);
+    private boolean mayDcsBeOutdated() {
+        return d.memory.lease.needsVerification() || ClusterRecordCheck.isOutdated(d);
     }
 
     /// Returns the peers to compare with: the listed ones and those on a later timeline, or all members if the DCS may
     /// be outdated.
-    private Collection<Peer> withRivals(Collection<Peer> listed, Set<MemberName> rivals) {
-        boolean doubted = keysAreInDoubt();
+    private Collection<Peer> peersToCompare(Collection<Peer> listed, Set<MemberName> unknownTimelineMembers) {
+        boolean doubted = mayDcsBeOutdated();
         return Candidates.allKnownPeers(d, d.storedView()).values().stream()
-                .filter(p -> doubted || listed.contains(p) || rivals.contains(p.name()))
+                .filter(p -> doubted || listed.contains(p) || unknownTimelineMembers.contains(p.name()))
                 .toList();
     }
 
@@ -363,7 +363,7 @@ record LeaderRace(
     }
 
     /// Records in the journal why the remaining members are not compared.
-    private void notCompared(Collection<Peer> peers, @Nullable MemberName shutDown) {
+    private void explainUncomparedMembers(Collection<Peer> peers, @Nullable MemberName shutDown) {
         Set<MemberName> compared = peers.stream().map(Peer::name).collect(Collectors.toSet());
         for (MemberName name : view.members().keySet()) {
             if (!compared.contains(name) && !name.equals(d.me()) && !name.equals(shutDown)) {
@@ -392,29 +392,29 @@ record LeaderRace(
     private Decision acquire(@Nullable Contender farAhead) {
         boolean chosen =
                 request instanceof FailoverRequest.Failover && d.me().equals(request.target());
-        String other = chosen ? null : Branches.other(d);
+        String other = chosen ? null : TimelineBranches.otherBranchHolder(d);
         if (other != null) {
             return d.holdFor(SOON, Rule.TWO_BRANCHES, other);
         }
-        if (!d.notYet(Rule.WIN_RACE)) {
+        if (!d.hasNotFired(Rule.WIN_RACE)) {
             return d.holdFor(VERY_SOON, Rule.LOST_RACE);
         }
-        Decision question = Votes.askListed(d, d.storedView());
+        Decision question = FailsafeVotes.queryFailsafeMembers(d, d.storedView());
         if (question != null) {
             return question;
         }
         d.memory.election =
-                d.memory.election.winsUnder(
+                d.memory.election.withWonRequest(
                         view.failover() == null ? null : view.failover().revision());
         recordFacts();
-        Decision lease = Votes.forLease(d, d.storedView(), Rule.WIN_RACE);
+        Decision lease = FailsafeVotes.acquireLease(d, d.storedView(), Rule.WIN_RACE);
         if (lease instanceof Decision.Coordinate) {
-            d.memory.lease = d.memory.lease.trust(d.seen);
-            d.memory.election = d.memory.election.winsAfter(LeaderTraces.of(d.storedView()));
+            d.memory.lease = d.memory.lease.markVerified(d.seen);
+            d.memory.election = d.memory.election.withWonAfter(LeaderTraces.of(d.storedView()));
             d.memory.election =
-                    d.memory.election.abandons(farAhead == null ? null : abandon(farAhead));
+                    d.memory.election.withAbandonedWal(farAhead == null ? null : abandon(farAhead));
         }
-        return lease == null ? Votes.tooFew(d, d.storedView()) : lease;
+        return lease == null ? FailsafeVotes.waitForVotes(d, d.storedView()) : lease;
     }
 
     private void recordFacts() {
@@ -425,22 +425,22 @@ record LeaderRace(
                 && (former == null || former.equals(from))) {
             former = from;
             d.because("a switchover was requested");
-            d.fact(ElectionFacts.CAUSE, ElectionFacts.SWITCHOVER);
+            d.addJournalFact(ElectionJournalKeys.CAUSE, ElectionJournalKeys.SWITCHOVER);
         } else if (due instanceof FailoverRequest.Failover(MemberName to) && to.equals(d.me())) {
-            d.fact(ElectionFacts.CAUSE, ElectionFacts.MANUAL_FAILOVER);
+            d.addJournalFact(ElectionJournalKeys.CAUSE, ElectionJournalKeys.MANUAL_FAILOVER);
         } else if (shutDown(former) != null) {
-            d.fact(ElectionFacts.CAUSE, ElectionFacts.SHUTDOWN);
+            d.addJournalFact(ElectionJournalKeys.CAUSE, ElectionJournalKeys.SHUTDOWN);
         }
         if (former != null) {
-            d.fact(ElectionFacts.FORMER_LEADER, former.value());
+            d.addJournalFact(ElectionJournalKeys.FORMER_LEADER, former.value());
         }
         Heartbeat last = d.memory.cluster.heartbeat();
         if (last != null
                 && last.holder().equals(former)
                 && last.vanishedNanos() != null
                 && last.vanishedNanos() - last.firstSeenNanos() > last.ttl().toNanos() / 2) {
-            d.fact(
-                    ElectionFacts.FORMER_SEEN,
+            d.addJournalFact(
+                    ElectionJournalKeys.FORMER_SEEN,
                     d.seen.wall().minusNanos(d.seen.now() - last.firstSeenNanos()).toString());
         }
     }

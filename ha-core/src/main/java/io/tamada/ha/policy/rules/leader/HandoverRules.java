@@ -37,11 +37,11 @@ public final class HandoverRules {
         if (shutdown == null) {
             return rollBack(d, view, down, "PostgreSQL did not write its shutdown checkpoint");
         }
-        return switch (SuccessionRules.whoHasAll(d, view, down, shutdown)) {
-            case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.Yes _ -> null;
+        return switch (SuccessionRules.findWithShutdownCheckpoint(d, view, down, shutdown)) {
+            case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
+            case SuccessionRules.SuccessorSearch.Yes _ -> null;
             // A cascading standby receives the last WAL slightly later.
-            case SuccessionRules.Answer.No(String why) ->
+            case SuccessionRules.SuccessorSearch.No(String why) ->
                     isOverdue(d, down)
                             ? rollBack(d, view, down, why)
                             : d.holdFor(ASK_AGAIN, Rule.WAIT_FOR_CANDIDATE, why);
@@ -59,7 +59,7 @@ public final class HandoverRules {
         Versioned<FailoverRequest> key = view.failover();
         if (key != null
                 && key.value() instanceof FailoverRequest.Switchover
-                && d.notYet(Rule.CLEAR_REQUEST)) {
+                && d.hasNotFired(Rule.CLEAR_REQUEST)) {
             Duration gap = down.maxGap();
             String when =
                     gap == null
@@ -67,12 +67,12 @@ public final class HandoverRules {
                             : "after a gap of " + gap.toSeconds() + " s";
             return SwitchoverRules.clear(d, key, "aborted " + when + ": " + reason);
         }
-        Decision unguarded = LeaderRules.guarded(d);
-        if (unguarded != null) {
-            return unguarded;
+        Decision fencing = LeaderRules.activateFencing(d);
+        if (fencing != null) {
+            return fencing;
         }
         d.memory.steppingDown = null;
-        d.memory.rewind = d.memory.rewind.trust();
+        d.memory.rewind = d.memory.rewind.clearSuspicion();
         return d.begin(Rule.GO_ON_LEADING, new PostgresTask.StartPrimary(d.startTimeout()), reason);
     }
 }

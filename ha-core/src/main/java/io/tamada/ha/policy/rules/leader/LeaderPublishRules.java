@@ -33,12 +33,12 @@ import org.jspecify.annotations.Nullable;
 /// each key only when it changes.
 record LeaderPublishRules(DecisionContext d, ClusterView view) {
 
-    private static final DateTimeFormatter WHEN =
+    private static final DateTimeFormatter SWITCH_TIME_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSxxx");
 
     @Nullable Decision decide() {
         TimelineHistory history = history();
-        if (history != null && !history.equals(view.history()) && d.notYet(Rule.PUBLISH_HISTORY)) {
+        if (history != null && !history.equals(view.history()) && d.hasNotFired(Rule.PUBLISH_HISTORY)) {
             return d.overwrite(Rule.PUBLISH_HISTORY, new DcsEntry.History(history));
         }
         ClusterStatus own = status();
@@ -53,12 +53,12 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
                         ? null
                         : Sites.withCurrent(own, d.seen.site())
                                 .withAcknowledged(acknowledged)
-                                .withLosslessEnds(LosslessEnds.before(view.status(), timeline))
+                                .withLosslessEnds(LosslessEnds.earlierThan(view.status(), timeline))
                                 .withAuthor(d.standbyCluster() ? null : d.me());
-        if (status != null && !status.equals(view.status()) && d.notYet(Rule.PUBLISH_STATUS)) {
+        if (status != null && !status.equals(view.status()) && d.hasNotFired(Rule.PUBLISH_STATUS)) {
             return d.overwrite(Rule.PUBLISH_STATUS, new DcsEntry.Status(status));
         }
-        return FailsafeListRules.keep(d, view);
+        return FailsafeListRules.keepUpToDate(d, view);
     }
 
     // ---- history
@@ -66,7 +66,7 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
     /// Returns the history to publish; null if there is no change.
     private @Nullable TimelineHistory history() {
         if (d.seen.postgres() instanceof LocalPostgres.Standby s && d.standbyCluster()) {
-            return asFollowed(view.history(), s);
+            return withoutAbandonedTimelines(view.history(), s);
         }
         if (!(d.seen.postgres() instanceof LocalPostgres.Primary p) || p.timeline() == null) {
             return null;
@@ -91,7 +91,7 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
     /// Returns the history that a standby leader publishes. A standby cluster follows the timelines of its source. Its
     /// own later history was abandoned and is removed, because it would exclude all members from the race once the
     /// cluster is promoted.
-    private static @Nullable TimelineHistory asFollowed(
+    private static @Nullable TimelineHistory withoutAbandonedTimelines(
             @Nullable TimelineHistory stored, LocalPostgres.Standby leader) {
         Timeline now = leader.server().timeline();
         if (stored == null || now == null || !leader.isStreaming()) {
@@ -111,7 +111,7 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
             // same position as this member's.
             TimelineHistory.Switch known =
                     newest
-                                    && hasJustBegun()
+                                    && hasOwnReservation()
                                     && stored != null
                                     && !stored.isEmpty()
                                     && !d.me().value().equals(stored.last().newLeader())
@@ -119,7 +119,7 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
                             : known(stored, line);
             String time = known != null && known.time() != null ? known.time() : line.time();
             if (time == null && newest) {
-                time = WHEN.format(d.seen.wall().atOffset(ZoneOffset.UTC));
+                time = SWITCH_TIME_FORMAT.format(d.seen.wall().atOffset(ZoneOffset.UTC));
             }
             String leader = known != null ? known.newLeader() : newest ? d.me().value() : null;
             lines.add(
@@ -131,7 +131,7 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         return new TimelineHistory(lines.subList(dropped, lines.size()));
     }
 
-    private boolean hasJustBegun() {
+    private boolean hasOwnReservation() {
         ClusterStatus.Reservation reservation = view.status().reservation();
         return reservation != null && reservation.member().equals(d.me());
     }
@@ -169,7 +169,7 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         Lineage lineage = d.standbyCluster() ? Lineage.UNKNOWN : d.seen.data().lineage().recent();
         if (server.version() < 110_000) {
             Map<String, Lsn> known = new TreeMap<>();
-            LostSlots.mark(d, view, server, known);
+            LostSlots.markWithoutPosition(d, view, server, known);
             return new ClusterStatus(position, known, view.status().retainSlots(), lineage, null);
         }
         Map<String, Lsn> slots = new TreeMap<>();
@@ -181,7 +181,7 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
                         slots.put(name, facts.position());
                     }
                 });
-        LostSlots.mark(d, view, server, slots);
+        LostSlots.markWithoutPosition(d, view, server, slots);
         // The leader publishes its redo point as its own slot, because after a failover it may need a rewind and the
         // WAL from that point.
         Lsn redo = d.standbyCluster() ? null : d.seen.facts().redo();
@@ -203,7 +203,7 @@ record LeaderPublishRules(DecisionContext d, ClusterView view) {
         seen.values().removeIf(at -> d.seen.now() - at > ttl);
         Map<String, SlotDefinition> permanent = d.seen.settings().permanentSlots();
         seen.keySet().removeIf(name -> permanent.get(name) instanceof SlotDefinition.Physical);
-        d.memory.leader = d.memory.leader.retains(seen);
+        d.memory.leader = d.memory.leader.withSlotsSeen(seen);
         return seen.keySet();
     }
 }

@@ -23,7 +23,7 @@ import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.questions.SiteHandover;
 import io.tamada.ha.policy.questions.election.FailoverRequests;
 import io.tamada.ha.policy.questions.election.Timelines;
-import io.tamada.ha.policy.questions.recovery.Connections;
+import io.tamada.ha.policy.questions.recovery.ConnectionFailures;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.questions.sync.SyncStep;
 import io.tamada.ha.policy.rules.DecisionContext;
@@ -32,7 +32,7 @@ import io.tamada.ha.policy.rules.lease.Demotion;
 import io.tamada.ha.policy.rules.recovery.ConnectionRules;
 import io.tamada.ha.policy.rules.recovery.RewindRules;
 import io.tamada.ha.policy.rules.recovery.StorageRules;
-import io.tamada.ha.policy.rules.standby.StarvedStandbyRules;
+import io.tamada.ha.policy.rules.standby.StandbyWithoutWalRules;
 import io.tamada.ha.policy.rules.sync.SyncGuarantee;
 import io.tamada.ha.policy.rules.sync.SyncRules;
 import io.tamada.ha.port.OrderResult;
@@ -50,14 +50,14 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
 
     private static final Duration SOON = Duration.ofMillis(500);
     private static final Duration VERY_SOON = Duration.ofMillis(100);
-    private static final Duration USUAL_CONFIRMATION = Duration.ofSeconds(2);
+    private static final Duration USUAL_CONFIRMATION_TIME = Duration.ofSeconds(2);
     private static final Duration PROMOTE_LIMIT = Duration.ofSeconds(60);
 
     /// After this many failed attempts the lease is released. The server is stopped first, because
     /// it may still complete a requested promotion.
     private static final int PROMOTIONS_MAX = 3;
 
-    private static final Duration LOGIN_AGAIN = Duration.ofSeconds(2);
+    private static final Duration LOGIN_RETRY_INTERVAL = Duration.ofSeconds(2);
 
     public @Nullable Decision decide() {
         return switch (d.seen.postgres()) {
@@ -79,21 +79,21 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     private @Nullable Decision primary(LocalPostgres.Primary p) {
         d.memory.steppingDown = null;
         return d.firstIfAny(
-                () -> guarded(d),
+                () -> activateFencing(d),
                 () -> StorageRules.handOver(d, view),
                 () -> SwitchoverRules.decide(d, view, p.position()));
     }
 
     /// Activates fencing before a server is promoted or started as a primary. If a watchdog is
     /// required, the server never runs as a primary without it.
-    public static @Nullable Decision guarded(DecisionContext d) {
+    public static @Nullable Decision activateFencing(DecisionContext d) {
         if (!d.permits(Rule.GUARD)) {
-            return d.notYet(Rule.GUARD_OFF_IN_PAUSE)
-                    ? d.said(new Decision.Guard(Rule.GUARD_OFF_IN_PAUSE, false))
+            return d.hasNotFired(Rule.GUARD_OFF_IN_PAUSE)
+                    ? d.withMessage(new Decision.Guard(Rule.GUARD_OFF_IN_PAUSE, false))
                     : null;
         }
-        if (d.notYet(Rule.GUARD)) {
-            return d.said(new Decision.Guard(Rule.GUARD, true));
+        if (d.hasNotFired(Rule.GUARD)) {
+            return d.withMessage(new Decision.Guard(Rule.GUARD, true));
         }
         if (!(d.outcome(Rule.GUARD) instanceof Outcome.OfGuard(boolean ok)) || ok) {
             return null;
@@ -110,7 +110,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         if (record != null) {
             return record;
         }
-        d.memory.rewind = d.memory.rewind.suspect();
+        d.memory.rewind = d.memory.rewind.requireComparison();
         var stop = new Stop(Stop.Mode.FAST, true, null, Stop.Reason.DEMOTE_CLUSTER);
         return d.begin(Rule.DEMOTE_CLUSTER, stop);
     }
@@ -136,34 +136,34 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                 && result instanceof TaskResult.Failed(String problem, boolean retry)) {
             int failures = d.memory.leader.failedPromotions();
             if (failures >= PROMOTIONS_MAX) {
-                d.memory.election = d.memory.election.staysOut(d.seen, true);
+                d.memory.election = d.memory.election.withBackoff(d.seen, true);
                 return Demotion.stepDown(
                         d, FAILED_POSTGRES, Rule.CANNOT_PROMOTE, failures, problem);
             }
-            return retry ? d.holdFor(SOON, Rule.PROMOTE_FAILED, problem) : giveUp(problem);
+            return retry ? d.holdFor(SOON, Rule.PROMOTE_FAILED, problem) : cancelPromotion(problem);
         }
-        if (d.memory.election.staysOutAt(d.seen.now())) {
-            return giveUp("pre_promote");
+        if (d.memory.election.isBackingOffAt(d.seen.now())) {
+            return cancelPromotion("pre_promote");
         }
         Duration left = lease.remainingAt(d.seen.now());
         if (left.compareTo(LeaseMargins.promotion(d.effectiveTtl())) < 0) {
             return d.holdFor(SOON, Rule.LEASE_TOO_SHORT_TO_PROMOTE, left.toMillis());
         }
         return d.first(
-                () -> guarded(d),
+                () -> activateFencing(d),
                 () -> TimelineRules.reserve(d, view, standby),
                 new SyncRules(d, view)::beforePromotion,
                 () -> promote(Timelines.skipped(view, standby)));
     }
 
     private Decision promote(List<Timeline> skipped) {
-        d.memory.rewind = d.memory.rewind.trust();
+        d.memory.rewind = d.memory.rewind.clearSuspicion();
         return d.begin(Rule.PROMOTE, new PostgresTask.Promote(lease, PROMOTE_LIMIT, skipped));
     }
 
     /// Cancels the promotion and releases the lease. `/sync` is restored only if this was the first attempt, because an
     /// earlier attempt may have left a pending promotion request.
-    private Decision giveUp(String problem) {
+    private Decision cancelPromotion(String problem) {
         return d.first(
                 () ->
                         d.memory.leader.failedPromotions() == 1
@@ -175,15 +175,15 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
 
     /// Leads a standby cluster by streaming from the remote source.
     private @Nullable Decision standbyLeader(LocalPostgres.Standby standby) {
-        StarvedStandbyRules.repair(d, view, null);
+        StandbyWithoutWalRules.repair(d, view, null);
         Upstream wanted = Upstreams.wanted(d, view, d.me());
         if (!wanted.equals(standby.upstream()) || !d.memory.leader.isStandbyLeader()) {
             Outcome tried = d.outcome(Rule.FOLLOW_REMOTE);
             d.memory.leader =
-                    d.memory.leader.followsSource(
+                    d.memory.leader.withStandbyLeader(
                             tried instanceof Outcome.OfOrder(OrderResult.Done _));
             if (tried == null) {
-                d.memory.rewind = d.memory.rewind.suspect();
+                d.memory.rewind = d.memory.rewind.requireComparison();
                 return d.operate(Rule.FOLLOW_REMOTE, new PostgresOrder.Follow(wanted, true));
             }
             if (tried instanceof Outcome.OfOrder(OrderResult.NeedsRestart _)) {
@@ -214,7 +214,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         Duration left =
                 requested != null
                         ? requested.minus(starting.elapsed())
-                        : configured.minus(d.stalled(starting.elapsed()));
+                        : configured.minus(d.timeWithoutProgress(starting.elapsed()));
         if (!d.permits(Rule.START_TOO_SLOW) || left.isPositive()) {
             Decision request = SwitchoverRules.decide(d, view, view.status().optime());
             return request != null
@@ -223,16 +223,16 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         }
         boolean stalled =
                 d.seen.health().progress() != null
-                        && d.stalled(starting.elapsed()).compareTo(d.startTimeout()) >= 0;
+                        && d.timeWithoutProgress(starting.elapsed()).compareTo(d.startTimeout()) >= 0;
         boolean recovers =
                 configured.isZero()
                         && requested == null
-                        && d.stalled(starting.elapsed()).compareTo(d.startTimeout()) < 0;
+                        && d.timeWithoutProgress(starting.elapsed()).compareTo(d.startTimeout()) < 0;
         return ConnectionRules.failOver(
                 d,
                 recovers
-                        ? SuccessionRules.anyThatCanCommit(d, view)
-                        : SuccessionRules.anyNear(d, view),
+                        ? SuccessionRules.findAbleToCommit(d, view)
+                        : SuccessionRules.findWithinLagLimit(d, view),
                 Rule.START_TOO_SLOW,
                 stalled && !starting.standby());
     }
@@ -240,13 +240,13 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     private Decision unresponsive(LocalPostgres.Unresponsive u) {
         // Every probe is a login attempt, and the server logs each rejected one.
         Duration pause =
-                Connections.mayNeedOtherSettings(d.seen)
-                        ? Durations.shorter(LOGIN_AGAIN, d.loopWait())
+                ConnectionFailures.mayNeedOtherSettings(d.seen)
+                        ? Durations.shorter(LOGIN_RETRY_INTERVAL, d.loopWait())
                         : SOON;
         boolean promotes = !u.wasPrimary() && !d.standbyCluster();
         return d.first(
                 () -> StorageRules.handOver(d, view),
-                () -> u.wasPrimary() ? guarded(d) : null,
+                () -> u.wasPrimary() ? activateFencing(d) : null,
                 () -> promotes ? StalledPromotion.decide(d, view, u.elapsed()) : null,
                 () -> SwitchoverRules.decide(d, view, view.status().optime()),
                 () -> d.holdFor(pause, Rule.UNRESPONSIVE, u.problem()));
@@ -260,7 +260,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                 () -> clearWonRequest(d, view),
                 this::restoreConfig,
                 () -> SiteHandoverRules.confirm(d, view),
-                () -> CommonRules.perform(d, view),
+                () -> CommonRules.configureAndSyncSlots(d, view),
                 () ->
                         d.seen.postgres() instanceof LocalPostgres.Primary p
                                 ? primaryRoutine(p)
@@ -268,7 +268,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                 () ->
                         d.holdFor(
                                 SiteHandover.isOpen(d.seen)
-                                        ? Durations.shorter(LOGIN_AGAIN, d.loopWait())
+                                        ? Durations.shorter(LOGIN_RETRY_INTERVAL, d.loopWait())
                                         : d.loopWait(),
                                 Rule.LEADS_STANDBY_CLUSTER));
     }
@@ -278,7 +278,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                 view.config() == null
                         && view.unreadConfig() == null
                         && !d.seen.ownConfig().root().isEmpty();
-        return lost && d.notYet(Rule.RESTORE_CONFIG)
+        return lost && d.hasNotFired(Rule.RESTORE_CONFIG)
                 ? d.overwrite(Rule.RESTORE_CONFIG, new DcsEntry.Config(d.seen.ownConfig()))
                 : null;
     }
@@ -303,7 +303,7 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
                 // The checkpoint starts after the synchronous standbys are set, because the checkpointer does not apply
                 // a new setting during this checkpoint.
                 () ->
-                        !p.checkpointed() && d.notYet(Rule.CHECKPOINT_AFTER_PROMOTE)
+                        !p.checkpointed() && d.hasNotFired(Rule.CHECKPOINT_AFTER_PROMOTE)
                                 ? d.operate(
                                         Rule.CHECKPOINT_AFTER_PROMOTE,
                                         new PostgresOrder.StartCheckpoint())
@@ -316,9 +316,9 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
     /// may be blocked until the agent has seen it.
     private Duration nextCycleDelay(LocalPostgres.Primary p, SyncStep next) {
         boolean awaits = next instanceof SyncStep.Await;
-        d.memory.waits = d.memory.waits.settles(d.seen, !awaits);
+        d.memory.waits = d.memory.waits.withSettled(d.seen, !awaits);
         if (d.memory.requests.postponesSwitchover()
-                || (awaits && !d.hasLasted(d.memory.waits.unsettled(), USUAL_CONFIRMATION))) {
+                || (awaits && !d.hasLasted(d.memory.waits.unsettled(), USUAL_CONFIRMATION_TIME))) {
             return VERY_SOON;
         }
         return p.checkpointed() && next instanceof SyncStep.Settled
@@ -334,10 +334,10 @@ public record LeaderRules(DecisionContext d, ClusterView view, HeldLease lease) 
         }
         Versioned<FailoverRequest> key = view.failover();
         if (key == null || !key.revision().equals(won)) {
-            d.memory.election = d.memory.election.winsUnder(null);
+            d.memory.election = d.memory.election.withWonRequest(null);
             return null;
         }
-        return d.notYet(Rule.CLEAR_WON_REQUEST)
+        return d.hasNotFired(Rule.CLEAR_WON_REQUEST)
                 ? d.write(Rule.CLEAR_WON_REQUEST, new DcsEntry.Failover(null), Precondition.at(won))
                 : null;
     }

@@ -11,7 +11,7 @@ import io.tamada.ha.model.SyncState;
 import io.tamada.ha.model.WalSender;
 import io.tamada.ha.model.internal.Sites;
 import io.tamada.ha.policy.questions.election.Candidates;
-import io.tamada.ha.policy.questions.election.Obstacles;
+import io.tamada.ha.policy.questions.election.PromotionObstacles;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.state.RequestState.Mark;
 import io.tamada.ha.policy.state.RequestState.Pending;
@@ -37,28 +37,28 @@ record ReplayWait(
     private static final long SMALL_BYTES = 16L << 20;
 
     /// Returns the members that could be promoted, but whose first commit would wait for a replay.
-    List<MemberName> slow() {
-        return candidates().stream().filter(name -> !commitsAtOnce(name)).toList();
+    List<MemberName> candidatesWithBacklog() {
+        return candidates().stream().filter(name -> !canCommitImmediately(name)).toList();
     }
 
     /// Whether the switchover should wait because a candidate has a backlog. If another candidate is ready, the slow
     /// ones get only two rounds to catch up, because one of them may be preferred.
     boolean isNeeded() {
-        int slow = slow().size();
+        int slow = candidatesWithBacklog().size();
         return slow > 0
                 && (slow == candidates().size()
                         || !d.hasElapsed(pending.sinceNanos(), ROUND.multipliedBy(2)));
     }
 
-    boolean isOver() {
+    boolean hasTimedOut() {
         return d.hasElapsed(pending.sinceNanos(), SwitchoverWait.of(request.maxGap()));
     }
 
     /// Begins the next round if one is due.
-    void goOn() {
+    void startRoundIfDue() {
         if (pending.mark() == null || d.hasElapsed(pending.mark().atNanos(), ROUND)) {
             d.memory.requests =
-                    d.memory.requests.pends(
+                    d.memory.requests.withPending(
                             pending.with(new Mark(primary.position(), d.seen.now())));
         }
     }
@@ -66,7 +66,7 @@ record ReplayWait(
     private List<MemberName> candidates() {
         String site = request.site();
         return view.members().values().stream()
-                .filter(member -> member.isRunning() && Obstacles.mayLead(member))
+                .filter(member -> member.isRunning() && PromotionObstacles.mayLead(member))
                 .map(MemberStatus::name)
                 .filter(name -> !name.equals(d.me()) && SuccessionRules.syncAllows(d, view, name))
                 .filter(name -> request.target() == null || request.target().equals(name))
@@ -76,18 +76,18 @@ record ReplayWait(
 
     /// Whether the candidate, and enough of its future synchronous standbys, have caught up. This member is counted as
     /// one of those standbys: it has no backlog after its shutdown, and takes the candidate's place.
-    private boolean commitsAtOnce(MemberName candidate) {
+    private boolean canCommitImmediately(MemberName candidate) {
         SyncState key = view.sync().value();
-        int needed = Candidates.syncActive(d, view) ? key.standbys().size() - key.quorum() - 1 : 0;
-        return isClose(candidate)
+        int needed = Candidates.isSyncActive(d, view) ? key.standbys().size() - key.quorum() - 1 : 0;
+        return hasCaughtUp(candidate)
                 && key.standbys().stream()
-                                .filter(name -> !name.equals(candidate) && isClose(name))
+                                .filter(name -> !name.equals(candidate) && hasCaughtUp(name))
                                 .count()
                         >= needed;
     }
 
     /// Whether the standby has almost no replay backlog. An unknown backlog is treated as none.
-    private boolean isClose(MemberName name) {
+    private boolean hasCaughtUp(MemberName name) {
         Lsn replayed =
                 primary.server().senders().stream()
                         .filter(sender -> sender.applicationName().equalsIgnoreCase(name.value()))

@@ -31,7 +31,7 @@ public final class SiteHandoverRules {
                 || d.me().value().equals(StandbyCluster.handoverFrom(config.value()))) {
             return null;
         }
-        return d.notYet(Rule.BEGIN_SITE_HANDOVER)
+        return d.hasNotFired(Rule.BEGIN_SITE_HANDOVER)
                 ? write(d, Rule.BEGIN_SITE_HANDOVER, config, d.me().value())
                 : d.holdFor(SOON, Rule.BEGIN_SITE_HANDOVER);
     }
@@ -44,12 +44,12 @@ public final class SiteHandoverRules {
                 || source == null
                 || !d.me().value().equals(SiteHandover.from(d.seen))
                 || !(d.seen.postgres() instanceof LocalPostgres.Standby standby)
-                || standby.isReplayingOwn()
-                || !d.notYet(Rule.END_SITE_HANDOVER)) {
+                || standby.isReplayingLocalWal()
+                || !d.hasNotFired(Rule.END_SITE_HANDOVER)) {
             return null;
         }
         if (!source.equals(d.seen.evidence().compared())) {
-            return d.said(new Decision.Compare(Rule.COMPARE_WITH_LEADER, source));
+            return d.withMessage(new Decision.Compare(Rule.COMPARE_WITH_LEADER, source));
         }
         return d.seen.evidence().divergence() instanceof Divergence.None
                 ? write(d, Rule.END_SITE_HANDOVER, config, null)

@@ -21,7 +21,7 @@ public final class StalledPromotion {
 
     /// If this member wins the lease again within this time, the other candidates have failed too, so its promotion is
     /// not interrupted again.
-    private static final Duration NOT_AGAIN = Duration.ofMinutes(10);
+    private static final Duration MIN_INTERRUPT_INTERVAL = Duration.ofMinutes(10);
 
     private StalledPromotion() {}
 
@@ -31,27 +31,27 @@ public final class StalledPromotion {
         if (!d.permits(Rule.PROMOTION_STALLED)
                 || stalled.compareTo(LIMIT) < 0
                 || d.seen.isTaskCancelled()
-                || (gaveWay != null && !d.hasElapsed(gaveWay, NOT_AGAIN))) {
+                || (gaveWay != null && !d.hasElapsed(gaveWay, MIN_INTERRUPT_INTERVAL))) {
             return null;
         }
-        return switch (SuccessionRules.anyNear(d, withCandidates(d, view))) {
-            case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.No(String reason) ->
-                    d.pass(
+        return switch (SuccessionRules.findWithinLagLimit(d, withCandidates(d, view))) {
+            case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
+            case SuccessionRules.SuccessorSearch.No(String reason) ->
+                    d.skipBecause(
                             "the promotion makes no progress, but no member can take over: "
                                     + reason);
-            case SuccessionRules.Answer.Yes _ -> {
-                d.memory.election = d.memory.election.givesWay(d.seen);
+            case SuccessionRules.SuccessorSearch.Yes _ -> {
+                d.memory.election = d.memory.election.afterStalledPromotion(d.seen);
                 Demotion.begin(d, SteppingDown.Why.STALLED_PROMOTION);
                 // The server is stopped, because a promotion request cannot be cancelled.
-                yield d.said(new Decision.Fence(Rule.PROMOTION_STALLED));
+                yield d.withMessage(new Decision.Fence(Rule.PROMOTION_STALLED));
             }
         };
     }
 
     /// Applies the same rule to a winner whose server must first be started as a standby.
     public static @Nullable Decision duringStart(DecisionContext d, ClusterView view) {
-        return d.standbyCluster() ? null : decide(d, view, d.stalled(Duration.ZERO));
+        return d.standbyCluster() ? null : decide(d, view, d.timeWithoutProgress(Duration.ZERO));
     }
 
     /// Applies the same rule to a stopped server that has crashed during repeated promotions. Each start and each
@@ -92,7 +92,7 @@ public final class StalledPromotion {
         if (before == null
                 || d.seen.lease() == null
                 || !view.sync().value().isLeader(d.me())
-                || !d.notYet(Rule.SYNC_KEY_RESTORED)) {
+                || !d.hasNotFired(Rule.SYNC_KEY_RESTORED)) {
             return null;
         }
         return d.writeSync(Rule.SYNC_KEY_RESTORED, view, before);

@@ -32,22 +32,22 @@ public final class SuccessionRules {
     private SuccessionRules() {}
 
     /// The result of looking for a member that can take over.
-    public sealed interface Answer {
+    public sealed interface SuccessorSearch {
 
         /// @param best the candidates, best first
-        record Yes(List<MemberName> best) implements Answer {}
+        record Yes(List<MemberName> best) implements SuccessorSearch {}
 
-        record No(String reason) implements Answer {}
+        record No(String reason) implements SuccessorSearch {}
 
         /// The peers must be queried first.
-        record Ask(Decision question) implements Answer {}
+        record Ask(Decision question) implements SuccessorSearch {}
     }
 
     /// @param only the requested candidate; null for any
     /// @param except a member to exclude; null for none
     /// @param manual whether this is a manual failover, which may promote an asynchronous standby
     /// @param atLeast the required position; null to apply the lag limit
-    public static Answer ask(
+    public static SuccessorSearch findSuccessors(
             DecisionContext d,
             ClusterView view,
             @Nullable MemberName only,
@@ -63,12 +63,12 @@ public final class SuccessionRules {
                         .filter(p -> manual || syncAllows(d, view, p.name()))
                         .toList();
         if (peers.isEmpty()) {
-            return new Answer.No(
+            return new SuccessorSearch.No(
                     only == null
                             ? "no other member may be promoted"
                             : only + " may not be promoted");
         }
-        boolean needsVotes = only == null && Candidates.quorumActive(d, view);
+        boolean needsVotes = only == null && Candidates.isQuorumActive(d, view);
         List<Peer> voters =
                 Candidates.members(d.me(), view).values().stream()
                         .filter(p ->
@@ -77,11 +77,11 @@ public final class SuccessionRules {
                                         && view.sync().value().lists(p.name()))
                         .toList();
         Decision question =
-                d.askMissing(
+                d.queryRemainingPeers(
                         Rule.ASK_SUCCESSORS,
                         Stream.concat(peers.stream(), voters.stream()).toList());
         if (question != null) {
-            return new Answer.Ask(question);
+            return new SuccessorSearch.Ask(question);
         }
         Ballot ballot = Candidates.successors(d, view, peers, mine, atLeast);
         for (Peer peer : peers) {
@@ -96,8 +96,8 @@ public final class SuccessionRules {
                         && (!needsVotes
                                 || Candidates.successors(d, view, complete, mine, atLeast).result()
                                         instanceof Ballot.Winners)
-                ? new Answer.Yes(good)
-                : new Answer.No("no healthy candidate has enough WAL");
+                ? new SuccessorSearch.Yes(good)
+                : new SuccessorSearch.No("no healthy candidate has enough WAL");
     }
 
     private static boolean hasReached(DecisionContext d, Peer peer, @Nullable Lsn position) {
@@ -108,37 +108,37 @@ public final class SuccessionRules {
 
     /// Looks for any member that can replace this leader after a failure: one within the lag limit
     /// of the commits that it may have acknowledged.
-    public static Answer anyNear(DecisionContext d, ClusterView view) {
+    public static SuccessorSearch findWithinLagLimit(DecisionContext d, ClusterView view) {
         Lsn mine =
                 d.seen.postgres() instanceof LocalPostgres.Primary p
                         ? Objects.requireNonNullElse(AcknowledgedWal.end(d, view, p), p.position())
                         : Eligibility.of(view, d.seen.settings()).position();
-        return ask(d, view, null, null, false, mine, null);
+        return findSuccessors(d, view, null, null, false, mine, null);
     }
 
-    /// Like [#anyNear], but for a server that can recover in place, so a failover is accepted only if it is better. In
+    /// Like [#findWithinLagLimit], but for a server that can recover in place, so a failover is accepted only if it is better. In
     /// strict mode a successor without another standby could not commit until this member is recovered and rewound, and
     /// a crash that repeats on each primary would take down one member after another. A logical consumer that is ahead
     /// of the successor would skip its first commits.
-    public static Answer anyThatCanCommit(DecisionContext d, ClusterView view) {
+    public static SuccessorSearch findAbleToCommit(DecisionContext d, ClusterView view) {
         List<String> ahead =
                 Objects.requireNonNullElse(
                         d.seen.facts().slotsAhead(), SlotNames.logical(d.seen.settings()));
         if (!ahead.isEmpty()) {
-            return new Answer.No("the consumers of " + ahead + " may be ahead of the standbys");
+            return new SuccessorSearch.No("the consumers of " + ahead + " may be ahead of the standbys");
         }
         if (!d.seen.settings().replication().isStrict() || d.standbyCluster()) {
-            return anyNear(d, view);
+            return findWithinLagLimit(d, view);
         }
         Decision question =
-                d.askMissing(Rule.ASK_SUCCESSORS, Candidates.members(d.me(), view).values());
-        Answer answer = question != null ? new Answer.Ask(question) : anyNear(d, view);
-        if (answer instanceof Answer.Yes(List<MemberName> best)) {
+                d.queryRemainingPeers(Rule.ASK_SUCCESSORS, Candidates.members(d.me(), view).values());
+        SuccessorSearch answer = question != null ? new SuccessorSearch.Ask(question) : findWithinLagLimit(d, view);
+        if (answer instanceof SuccessorSearch.Yes(List<MemberName> best)) {
             for (MemberName successor : best) {
                 if (view.members().values().stream()
                         .noneMatch(other ->
                                 !other.name().equals(successor) && couldConfirm(d, view, other))) {
-                    return new Answer.No(successor + " would have no synchronous standby");
+                    return new SuccessorSearch.No(successor + " would have no synchronous standby");
                 }
             }
         }
@@ -147,11 +147,11 @@ public final class SuccessionRules {
 
     private static boolean couldConfirm(DecisionContext d, ClusterView view, MemberStatus member) {
         return d.answerOf(member.name()) instanceof PeerAnswer.Answered a
-                && Eligibility.vouches(a)
+                && Eligibility.hasReliablePosition(a)
                 && AbsentStandbys.canStoreWal(a)
                 && AbsentStandbys.mayBeSynchronous(d, view, member)
                 && Eligibility.of(view, d.seen.settings())
-                                .first(member.name(), a, Set.of(Reason.LAG, Reason.DIVERGED))
+                                .firstObjection(member.name(), a, Set.of(Reason.LAG, Reason.DIVERGED))
                         == null;
     }
 
@@ -162,15 +162,15 @@ public final class SuccessionRules {
 
     /// In synchronous mode, only a synchronous standby may take over.
     static boolean syncAllows(DecisionContext d, ClusterView view, MemberName name) {
-        return !Candidates.syncActive(d, view) || view.sync().value().lists(name);
+        return !Candidates.isSyncActive(d, view) || view.sync().value().lists(name);
     }
 
     /// Finds the members that have this leader's shutdown checkpoint, that is, a position past the
     /// start of that record.
-    public static Answer whoHasAll(
+    public static SuccessorSearch findWithShutdownCheckpoint(
             DecisionContext d, ClusterView view, SteppingDown down, ControlData.Shutdown shutdown) {
         MemberName only = down.candidate();
         Lsn past = shutdown.checkpoint().plus(1);
-        return ask(d, view, only, null, only != null, shutdown.publish(), past);
+        return findSuccessors(d, view, only, null, only != null, shutdown.publish(), past);
     }
 }

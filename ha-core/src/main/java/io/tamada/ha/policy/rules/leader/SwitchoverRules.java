@@ -34,11 +34,11 @@ public final class SwitchoverRules {
     static @Nullable Decision decide(DecisionContext d, ClusterView view, Lsn mine) {
         Versioned<FailoverRequest> key = view.failover();
         if (key == null) {
-            d.memory.requests = d.memory.requests.stopAbandoned(null);
+            d.memory.requests = d.memory.requests.withAbandonedStop(null);
         }
         if (key == null
                 || key.revision().equals(d.memory.election.wonRequest())
-                || !d.notYet(Rule.CLEAR_REQUEST)) {
+                || !d.hasNotFired(Rule.CLEAR_REQUEST)) {
             return null;
         }
         if (d.paused() && d.seen.postgres() instanceof LocalPostgres.Standby) {
@@ -57,8 +57,8 @@ public final class SwitchoverRules {
             }
         }
         String abandoned = d.memory.requests.abandonedStop();
-        String wrong = abandoned != null ? abandoned : wrong(d, request);
-        d.memory.requests = d.memory.requests.stopAbandoned(null);
+        String wrong = abandoned != null ? abandoned : whyInvalid(d, request);
+        d.memory.requests = d.memory.requests.withAbandonedStop(null);
         if (wrong != null) {
             return clear(d, key, wrong);
         }
@@ -68,32 +68,32 @@ public final class SwitchoverRules {
         }
         if (sync != null) {
             return switch (sync.advance(mine)) {
-                case SuccessionRules.Answer.Ask(Decision question) -> question;
-                case SuccessionRules.Answer.No(String reason) -> clear(d, key, reason);
-                case SuccessionRules.Answer.Yes(var joining) ->
-                        d.pass(
+                case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
+                case SuccessionRules.SuccessorSearch.No(String reason) -> clear(d, key, reason);
+                case SuccessionRules.SuccessorSearch.Yes(var joining) ->
+                        d.skipBecause(
                                 "postponing the switchover until "
                                         + joining.getFirst()
                                         + " is a synchronous standby");
             };
         }
         ReplayWait replay = replayWait(d, view, request);
-        List<MemberName> slow = replay == null ? List.of() : replay.slow();
+        List<MemberName> slow = replay == null ? List.of() : replay.candidatesWithBacklog();
         if (replay != null && replay.isNeeded()) {
             String backlog = "the first commit of " + slow + " would wait for the replay of WAL";
-            if (!replay.isOver()) {
-                replay.goOn();
-                return d.pass("postponing the switchover: " + backlog);
+            if (!replay.hasTimedOut()) {
+                replay.startRoundIfDue();
+                return d.skipBecause("postponing the switchover: " + backlog);
             }
             if (replay.request().maxGap() != null) {
                 return clear(d, key, backlog + ", which could exceed the maximum gap");
             }
         }
         boolean manual = request instanceof FailoverRequest.Failover;
-        return switch (SuccessionRules.ask(d, view, request.target(), null, manual, mine, null)) {
-            case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.No(String reason) -> clear(d, key, reason);
-            case SuccessionRules.Answer.Yes(var all) -> {
+        return switch (SuccessionRules.findSuccessors(d, view, request.target(), null, manual, mine, null)) {
+            case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
+            case SuccessionRules.SuccessorSearch.No(String reason) -> clear(d, key, reason);
+            case SuccessionRules.SuccessorSearch.Yes(var all) -> {
                 String site = request.site();
                 List<MemberName> best =
                         all.stream()
@@ -137,7 +137,7 @@ public final class SwitchoverRules {
                 : null;
     }
 
-    private static @Nullable String wrong(DecisionContext d, FailoverRequest request) {
+    private static @Nullable String whyInvalid(DecisionContext d, FailoverRequest request) {
         if (request instanceof Switchover(MemberName from, _, _, _) && !from.equals(d.me())) {
             return "it names " + from + " as leader";
         }
@@ -172,7 +172,7 @@ public final class SwitchoverRules {
         // For a requested site, the successor is named. A nearer standby receives all WAL sooner, and must not end the
         // wait for that site.
         Demotion.begin(d, why, request.site() == null ? request.target() : successor, maxGap);
-        d.memory.start = d.memory.start.owe();
+        d.memory.start = d.memory.start.withStartRequired();
         Stop stop =
                 maxGap == null
                         ? new Stop(Stop.Mode.FAST, true, stopTimeout(d), Stop.Reason.SWITCHOVER)
@@ -199,7 +199,7 @@ public final class SwitchoverRules {
     private static Decision rewrite(
             DecisionContext d, Rule rule, Switchover request, Object... details) {
         Versioned<FailoverRequest> key = Objects.requireNonNull(d.storedView().failover());
-        return d.notYet(rule)
+        return d.hasNotFired(rule)
                 ? d.write(
                         rule,
                         new DcsEntry.Failover(request),

@@ -9,7 +9,7 @@ import io.tamada.ha.model.MemberName;
 import io.tamada.ha.model.MemberStatus;
 import io.tamada.ha.policy.questions.sync.AbsentStandbys;
 import io.tamada.ha.policy.rules.DecisionContext;
-import io.tamada.ha.policy.rules.leader.SuccessionRules.Answer;
+import io.tamada.ha.policy.rules.leader.SuccessionRules.SuccessorSearch;
 import io.tamada.ha.policy.state.RequestState.Joining;
 import io.tamada.ha.policy.state.RequestState.Pending;
 import java.time.Duration;
@@ -59,26 +59,26 @@ record SyncWait(
     /// Returns `Yes` with the member that the leader waits for, or `No` with the reason why it gives up.
     ///
     /// @param mine the primary's position
-    Answer advance(Lsn mine) {
+    SuccessorSearch advance(Lsn mine) {
         Joining joining = pending.joining();
         if (joining == null) {
             return begin(mine);
         }
         return d.hasElapsed(pending.sinceNanos(), TIMEOUT)
-                ? new Answer.No(
+                ? new SuccessorSearch.No(
                         "%s did not become a synchronous standby within %d s"
                                 .formatted(joining.name(), TIMEOUT.toSeconds()))
-                : new Answer.Yes(List.of(joining.name()));
+                : new SuccessorSearch.Yes(List.of(joining.name()));
     }
 
     /// Chooses the candidate to make synchronous. The synchronous standbys are changed only for a member that could be
     /// promoted afterwards.
-    private Answer begin(Lsn mine) {
+    private SuccessorSearch begin(Lsn mine) {
         // A candidate that runs Patroni is refused. If this leader failed meanwhile, the standbys that run Patroni
         // would wait for the candidate until it withdraws the request, which Patroni never does.
         List<MemberStatus> tamada = candidates.stream().filter(m -> m.software() != null).toList();
         if (tamada.isEmpty()) {
-            return new Answer.No(
+            return new SuccessorSearch.No(
                     candidates.getFirst().name()
                             + " runs Patroni and is not a synchronous standby");
         }
@@ -88,19 +88,19 @@ record SyncWait(
                         .map(MemberStatus::name)
                         .toList();
         if (able.isEmpty()) {
-            return new Answer.No(
+            return new SuccessorSearch.No(
                     "the tags or the site of %s do not allow it to be a synchronous standby"
                             .formatted(tamada.getFirst().name()));
         }
-        Answer answer = SuccessionRules.ask(d, view, request.target(), null, true, mine, null);
-        if (!(answer instanceof Answer.Yes(List<MemberName> healthy))) {
+        SuccessorSearch answer = SuccessionRules.findSuccessors(d, view, request.target(), null, true, mine, null);
+        if (!(answer instanceof SuccessorSearch.Yes(List<MemberName> healthy))) {
             return answer;
         }
         MemberName best = healthy.stream().filter(able::contains).findFirst().orElse(null);
         if (best == null) {
-            return new Answer.No("none of " + able + " may be promoted");
+            return new SuccessorSearch.No("none of " + able + " may be promoted");
         }
-        d.memory.requests = d.memory.requests.pends(pending.with(new Joining(best, mine)));
-        return new Answer.Yes(List.of(best));
+        d.memory.requests = d.memory.requests.withPending(pending.with(new Joining(best, mine)));
+        return new SuccessorSearch.Yes(List.of(best));
     }
 }

@@ -45,12 +45,12 @@ public final class TimelineRules {
         if (last != null && last.member().equals(d.me()) && last.timeline().value() > used) {
             return null;
         }
-        if (!d.notYet(Rule.RESERVE_TIMELINE)) {
+        if (!d.hasNotFired(Rule.RESERVE_TIMELINE)) {
             return d.holdFor(SOON, Rule.TIMELINE_NOT_RESERVED);
         }
         Timeline next = Timeline.of(Math.max(used, Timelines.reserved(view)) + 1);
         ClusterStatus.Reservation reservation = new ClusterStatus.Reservation(next, d.me());
-        d.memory.leader = d.memory.leader.reserves(new LeaderState.UnusedNumber(reservation, last));
+        d.memory.leader = d.memory.leader.withUnusedNumber(new LeaderState.UnusedNumber(reservation, last));
         ClusterStatus status =
                 view.status()
                         .withReservation(reservation)
@@ -90,7 +90,7 @@ public final class TimelineRules {
                 || lease.remainingAt(d.seen.now())
                                 .compareTo(LeaseMargins.promotion(d.effectiveTtl()))
                         < 0
-                || !d.notYet(Rule.WITHDRAW_TIMELINE)) {
+                || !d.hasNotFired(Rule.WITHDRAW_TIMELINE)) {
             return null;
         }
         ClusterStatus before =

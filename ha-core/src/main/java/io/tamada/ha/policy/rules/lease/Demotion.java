@@ -22,8 +22,8 @@ public final class Demotion {
     private Demotion() {}
 
     public static Decision fence(DecisionContext d, Rule rule, Object... details) {
-        d.memory.rewind = d.memory.rewind.suspect();
-        return d.said(new Decision.Fence(rule), details);
+        d.memory.rewind = d.memory.rewind.requireComparison();
+        return d.withMessage(new Decision.Fence(rule), details);
     }
 
     public static void begin(DecisionContext d, SteppingDown.Why why) {
@@ -36,7 +36,7 @@ public final class Demotion {
             @Nullable MemberName candidate,
             @Nullable Duration maxGap) {
         d.memory.steppingDown = SteppingDown.begins(d.seen, why, candidate, maxGap);
-        d.memory.rewind = d.memory.rewind.suspect();
+        d.memory.rewind = d.memory.rewind.requireComparison();
     }
 
     public static Decision stepDown(
@@ -48,7 +48,7 @@ public final class Demotion {
     /// Releases the lease of a demotion that has begun.
     public static Decision release(
             DecisionContext d, Rule rule, @Nullable Lsn position, Object... details) {
-        Decision note = FailsafeListRules.noteStop(d);
+        Decision note = FailsafeListRules.markStopped(d);
         if (note != null) {
             return note;
         }

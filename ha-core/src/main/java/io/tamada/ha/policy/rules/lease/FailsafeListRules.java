@@ -31,14 +31,14 @@ public final class FailsafeListRules {
 
     /// Whether the list is in use: failsafe mode is on, or the last list that requires votes has
     /// not been withdrawn.
-    static boolean isInForce(DecisionContext d, FailsafeList list) {
+    static boolean isInUse(DecisionContext d, FailsafeList list) {
         return d.seen.settings().failsafe() != FailsafeMode.OFF || list.needsVotes();
     }
 
     /// Verifies a new lease against the failsafe list. The lease is valid only if the list has not changed since the
     /// lease was requested and the votes are still binding. Otherwise another member may have become the leader and
     /// obtained consent in between.
-    static @Nullable Decision prove(DecisionContext d, ClusterView view) {
+    static @Nullable Decision verifyNewLease(DecisionContext d, ClusterView view) {
         Revision asked = d.memory.failsafeList.listWhenAsked();
         if (asked == null) {
             return null;
@@ -48,7 +48,7 @@ public final class FailsafeListRules {
         if (late || !asked.equals(view.failsafe().revision())) {
             return d.release(Rule.FAILSAFE_LIST_CHANGED, null);
         }
-        return d.notYet(Rule.PUBLISH_FAILSAFE)
+        return d.hasNotFired(Rule.PUBLISH_FAILSAFE)
                 ? write(d, view)
                 : d.release(Rule.FAILSAFE_LIST_CHANGED, null);
     }
@@ -58,7 +58,7 @@ public final class FailsafeListRules {
     /// that it writes later, which removes the mark.
     ///
     /// @return null if the lease may be released
-    public static @Nullable Decision noteStop(DecisionContext d) {
+    public static @Nullable Decision markStopped(DecisionContext d) {
         ClusterView view = d.seen.viewOrEmpty();
         FailsafeList stored = view.failsafe().value();
         String url = stored.members().get(d.me());
@@ -66,12 +66,12 @@ public final class FailsafeListRules {
         if (url == null
                 || !stopped
                 || FailsafeMembers.hasStopped(stored, d.me())
-                || !isInForce(d, stored)
-                || !d.notYet(Rule.NOTE_STOP_IN_FAILSAFE)) {
+                || !isInUse(d, stored)
+                || !d.hasNotFired(Rule.NOTE_STOP_IN_FAILSAFE)) {
             return null;
         }
-        d.memory.failsafeList = d.memory.failsafeList.disowns();
-        d.memory.lease = d.memory.lease.primaryIsGone();
+        d.memory.failsafeList = d.memory.failsafeList.withRewriteRequired();
+        d.memory.lease = d.memory.lease.afterPrimaryStopped();
         Map<MemberName, String> members = new TreeMap<>(stored.members());
         members.put(d.me(), url + FailsafeMembers.STOPPED);
         var list = new DcsEntry.Failsafe(new FailsafeList(members, stored.promise()));
@@ -80,9 +80,9 @@ public final class FailsafeListRules {
     }
 
     /// Updates the list in every HA cycle to match the members and the configured mode.
-    public static @Nullable Decision keep(DecisionContext d, ClusterView view) {
+    public static @Nullable Decision keepUpToDate(DecisionContext d, ClusterView view) {
         FailsafeList stored = view.failsafe().value();
-        if (!isInForce(d, stored) || !d.notYet(Rule.PUBLISH_FAILSAFE)) {
+        if (!isInUse(d, stored) || !d.hasNotFired(Rule.PUBLISH_FAILSAFE)) {
             return null;
         }
         boolean certain =
@@ -96,7 +96,7 @@ public final class FailsafeListRules {
             d.because(
                     "failsafe_mode: quorum requires at least three members, all with an agent that supports voting; until then the consent of all members is required");
         }
-        d.memory.failsafeList = d.memory.failsafeList.sends(list);
+        d.memory.failsafeList = d.memory.failsafeList.withSentList(list);
         Precondition unchanged = Precondition.at(view.failsafe().revision());
         return d.write(Rule.PUBLISH_FAILSAFE, new DcsEntry.Failsafe(list), unchanged);
     }
@@ -111,18 +111,18 @@ public final class FailsafeListRules {
         stored.members()
                 .forEach((name, url) -> {
                     if (view.member(name) == null
-                            && !d.memory.cluster.wasLost(d.seen, name)
-                            && (d.memory.agent.keysMayReturn(d.seen)
+                            && !d.memory.cluster.wasUnreachableLeader(d.seen, name)
+                            && (d.memory.agent.mayMemberKeysReturn(d.seen)
                                     || AbsentStandbys.stillAcknowledges(d, view, name))) {
                         members.put(name, url);
                     }
                 });
-        if (d.memory.lease.isDoubted() || d.memory.election.isOvertaken(d.storedView())) {
+        if (d.memory.lease.needsVerification() || d.memory.election.hasAnotherMemberLed(d.storedView())) {
             // No member is removed yet. If the lease has to be released, one of them may be the only member that can be
             // elected.
             stored.members().forEach(members::putIfAbsent);
         }
-        if (!members.isEmpty() && Candidates.syncActive(d, view)) {
+        if (!members.isEmpty() && Candidates.isSyncActive(d, view)) {
             // Members in /sync stay in the list, because one of them may be the only candidate that the voters confirm
             // when it returns.
             stored.members()
@@ -143,12 +143,12 @@ public final class FailsafeListRules {
         boolean majority =
                 d.seen.settings().failsafe() == FailsafeMode.QUORUM
                         && !d.standbyCluster()
-                        && members.size() >= FailsafeList.MAJORITY_OF
-                        && members.keySet().stream().allMatch(name -> votes(d, view, name));
+                        && members.size() >= FailsafeList.MIN_MEMBERS_FOR_MAJORITY
+                        && members.keySet().stream().allMatch(name -> supportsVoting(d, view, name));
         return new FailsafeList(members, majority ? d.ttl() : null);
     }
 
-    private static boolean votes(DecisionContext d, ClusterView view, MemberName name) {
+    private static boolean supportsVoting(DecisionContext d, ClusterView view, MemberName name) {
         MemberStatus member = view.member(name);
         return name.equals(d.me())
                 || (member == null

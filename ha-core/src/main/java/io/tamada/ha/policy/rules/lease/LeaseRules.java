@@ -21,11 +21,11 @@ public record LeaseRules(DecisionContext d, ClusterView view) {
             d.because("the leader in the DCS is " + Objects.toString(view.leaderName(), "none"));
             return d.coordinate(Rule.LEASE_GONE, new CoordinationStep.Abandon());
         }
-        if (d.seen.lease() == null && mine && d.notYet(Rule.LEASE_REGAINED) && mayRegain()) {
-            d.memory.lease = d.memory.lease.takes(d.seen);
+        if (d.seen.lease() == null && mine && d.hasNotFired(Rule.LEASE_REGAINED) && mayRegain()) {
+            d.memory.lease = d.memory.lease.beforeAcquireWithoutElection(d.seen);
             return regain();
         }
-        return d.seen.lease() == null ? null : FailsafeListRules.prove(d, view);
+        return d.seen.lease() == null ? null : FailsafeListRules.verifyNewLease(d, view);
     }
 
     /// Reacquires the lease of a leader key that names this member. A running primary has been the leader throughout,
@@ -38,7 +38,7 @@ public record LeaseRules(DecisionContext d, ClusterView view) {
         boolean busy = d.seen.task() instanceof TaskView.Running;
         return busy && view.failsafe().value().needsVotes()
                 ? null
-                : Votes.forLease(d, view, Rule.LEASE_REGAINED);
+                : FailsafeVotes.acquireLease(d, view, Rule.LEASE_REGAINED);
     }
 
     /// Whether the lease may be reacquired. The key names this member from before an agent restart, or from a lease
@@ -46,7 +46,7 @@ public record LeaseRules(DecisionContext d, ClusterView view) {
     /// promotion, which may continue only under the lease that its election won.
     private boolean mayRegain() {
         return d.memory.steppingDown == null
-                && !d.seen.runs(PostgresTask.Promote.class)
+                && !d.seen.isTaskRunning(PostgresTask.Promote.class)
                 && !d.seen.memory().bootstrap().isRunning();
     }
 }

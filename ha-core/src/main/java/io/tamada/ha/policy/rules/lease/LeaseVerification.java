@@ -14,8 +14,8 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.election.Candidates;
 import io.tamada.ha.policy.questions.election.LivePeers;
-import io.tamada.ha.policy.questions.election.Origins;
-import io.tamada.ha.policy.questions.election.RecordCheck;
+import io.tamada.ha.policy.questions.election.TimelineOrigins;
+import io.tamada.ha.policy.questions.election.ClusterRecordCheck;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.state.SteppingDown;
@@ -39,7 +39,7 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
 
     /// @return null if the lease may be used
     public @Nullable Decision decide() {
-        if (d.seen.lease() != null && wasOvertaken()) {
+        if (d.seen.lease() != null && hasAnotherLedSinceElection()) {
             return d.release(Rule.SUPERSEDED, null, "another member has led since the election");
         }
         Long since = d.memory.lease.doubtedNanos();
@@ -49,10 +49,10 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         LocalPostgres postgres = d.seen.postgres();
         boolean primary = postgres.mayAcceptWrites() || d.seen.hasPrimaryData();
         if (d.standbyCluster() || (d.paused() && primary)) {
-            d.memory.lease = d.memory.lease.trust(d.seen);
+            d.memory.lease = d.memory.lease.markVerified(d.seen);
             return null;
         }
-        if (!primary || Origins.isUnauthorized(d.seen)) {
+        if (!primary || TimelineOrigins.isUnauthorized(d.seen)) {
             return d.paused() || hasRequestedNoPromotion()
                     ? d.release(Rule.RELEASE_FOR_ELECTION, null)
                     : giveUp(Rule.RELEASE_FOR_ELECTION);
@@ -61,7 +61,7 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
             return giveUp(Rule.SUPERSEDED, "another member has led since this server stopped");
         }
         Collection<Peer> peers = Candidates.members(d.me(), view).values();
-        Decision question = d.askMissing(Rule.ASK_PEERS, peers);
+        Decision question = d.queryRemainingPeers(Rule.ASK_PEERS, peers);
         if (question != null) {
             return question;
         }
@@ -69,10 +69,10 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         if (objection != null) {
             return giveUp(Rule.SUPERSEDED, objection);
         }
-        if (!postgres.isUp() && d.notYet(Rule.READ_WAL_END)) {
-            return d.said(new Decision.ReadWalEnd(Rule.READ_WAL_END));
+        if (!postgres.isUp() && d.hasNotFired(Rule.READ_WAL_END)) {
+            return d.withMessage(new Decision.ReadWalEnd(Rule.READ_WAL_END));
         }
-        Lsn lost = RecordCheck.lostFromDisk(d);
+        Lsn lost = ClusterRecordCheck.lostFromDisk(d);
         if (lost != null) {
             return giveUp(
                     Rule.SUPERSEDED, "the data has lost WAL that it had written, up to " + lost);
@@ -82,10 +82,10 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
                         .filter(MemberStatus::isRunning)
                         .map(MemberStatus::name)
                         .toList();
-        if (!postgres.isUp() && !slow.isEmpty() && !d.hasElapsed(since, LivePeers.limit(d))) {
+        if (!postgres.isUp() && !slow.isEmpty() && !d.hasElapsed(since, LivePeers.maxWait(d))) {
             return d.holdFor(SOON, Rule.WAIT_FOR_LIVE_PEERS, slow);
         }
-        d.memory.lease = d.memory.lease.trust(d.seen);
+        d.memory.lease = d.memory.lease.markVerified(d.seen);
         return null;
     }
 
@@ -105,7 +105,7 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
         Timeline mine = d.seen.postgres().timeline();
         SyncState sync = view.sync().value();
         return (mine != null
-                        && (Timelines.isAnnounced(view, mine.value() + 1)
+                        && (Timelines.isKnownToDcs(view, mine.value() + 1)
                                 || d.memory.cluster.known().progress().timeline() > mine.value()))
                 || (sync.isActive() && !sync.isLeader(d.me()));
     }
@@ -150,11 +150,11 @@ public record LeaseVerification(DecisionContext d, ClusterView view) {
 
     /// Whether another member has led between the race and the grant of the lease. Only the first
     /// view after the grant is compared, because this member then changes the keys itself.
-    private boolean wasOvertaken() {
-        if (d.memory.election.isOvertaken(d.storedView())) {
+    private boolean hasAnotherLedSinceElection() {
+        if (d.memory.election.hasAnotherMemberLed(d.storedView())) {
             return true;
         }
-        d.memory.election = d.memory.election.winsAfter(null);
+        d.memory.election = d.memory.election.withWonAfter(null);
         return false;
     }
 }

@@ -36,19 +36,19 @@ public record OutageRules(DecisionContext d, String problem) {
     public Decision decide() {
         boolean writable = d.seen.isWritable();
         if (!writable) {
-            d.memory.lease = d.memory.lease.primaryIsGone();
+            d.memory.lease = d.memory.lease.afterPrimaryStopped();
         }
         if (!d.permits(Rule.STOP_BEFORE_EDGE) || !writable) {
             Decision readOnly = d.permits(Rule.START_READ_ONLY) ? serveReads() : null;
             return readOnly != null
                     ? readOnly
                     : d.holdFor(
-                            LeaderProbeRules.limitWithoutDcs(d, SOON), Rule.STORE_SILENT, problem);
+                            LeaderProbeRules.shortenWaitWithoutDcs(d, SOON), Rule.STORE_SILENT, problem);
         }
         if (d.memory.bootstrap.isRunning()) {
             return d.holdFor(SOON, Rule.STORE_SILENT_DURING_BOOTSTRAP, problem);
         }
-        Duration left = d.entitledFor();
+        Duration left = d.writeTimeLeft();
         Decision consent = consent();
         if (consent != null) {
             return consent;
@@ -74,7 +74,7 @@ public record OutageRules(DecisionContext d, String problem) {
         return d.seen.postgres() instanceof LocalPostgres.Stopped stopped
                         && !stopped.backupLabel()
                         && d.seen.data().interrupted() == DataFacts.Interrupted.NOTHING
-                        && !d.memory.rewind.isForGood()
+                        && !d.memory.rewind.isUnrewindable()
                         && d.seen.lease() == null
                         && due
                         && !d.memory.bootstrap.isRunning()
@@ -92,7 +92,7 @@ public record OutageRules(DecisionContext d, String problem) {
         if (delay != null) {
             return delay;
         }
-        d.memory.agent = d.memory.agent.startsWithoutDcs();
+        d.memory.agent = d.memory.agent.withStartedWithoutDcs();
         return d.startStandby(Rule.START_READ_ONLY, Upstream.none(), false);
     }
 
@@ -102,13 +102,13 @@ public record OutageRules(DecisionContext d, String problem) {
     /// valid, because another member may have started to take over during a gap. It never replaces a lease that the DCS
     /// refused, and does not cover a promotion, because the peers consider this member a standby. A stop in progress is
     /// not cancelled.
-    private boolean mayAsk(ClusterView last) {
+    private boolean mayRequestConsent(ClusterView last) {
         return last.leader().isHeldBy(d.me())
                 && !d.seen.leaseRefused()
                 && (d.seen.lease() != null || d.memory.lease.consentUntilNanos() != 0)
                 && !(d.seen.postgres() instanceof LocalPostgres.Standby)
                 && !stopsForOutage()
-                && d.entitledFor().isPositive();
+                && d.writeTimeLeft().isPositive();
     }
 
     private boolean stopsForOutage() {
@@ -120,33 +120,33 @@ public record OutageRules(DecisionContext d, String problem) {
     /// refuse.
     private @Nullable Decision consent() {
         ClusterView last = d.memory.cluster.lastHealthy();
-        if (d.seen.settings().failsafe() == FailsafeMode.OFF || last == null || !mayAsk(last)) {
+        if (d.seen.settings().failsafe() == FailsafeMode.OFF || last == null || !mayRequestConsent(last)) {
             return null;
         }
         FailsafeList known = last.failsafe().value();
         if (!known.includes(d.me()) || !d.memory.failsafeList.listIsOurs()) {
-            return d.pass(
+            return d.skipBecause(
                     "failsafe mode: this member is not in the failsafe list, or the list is not confirmed");
         }
         // If a write of another list has an unknown result, all members of both lists must consent.
-        FailsafeList doubted = d.memory.failsafeList.listInDoubt();
-        FailsafeList list = doubted == null ? known : known.or(doubted);
-        boolean majority = doubted == null && known.needsVotes();
-        Duration lasts =
+        FailsafeList unconfirmedList = d.memory.failsafeList.listInDoubt();
+        FailsafeList list = unconfirmedList == null ? known : known.or(unconfirmedList);
+        boolean majority = unconfirmedList == null && known.needsVotes();
+        Duration validFor =
                 list.promise() == null ? d.ttl() : Durations.shorter(d.ttl(), list.promise());
         Set<Peer> others = others(list);
         boolean asks = !others.isEmpty() && d.seen.evidence().consents() == null;
         if (asks || others.isEmpty()) {
-            d.memory.lease = d.memory.lease.asks(d.seen);
+            d.memory.lease = d.memory.lease.withConsentRequested(d.seen);
         }
         if (asks) {
-            Decision request = new Decision.AskConsent(Rule.ASK_CONSENT, others, lasts, majority);
-            return d.said(request, Decision.namesOf(others));
+            Decision request = new Decision.AskConsent(Rule.ASK_CONSENT, others, validFor, majority);
+            return d.withMessage(request, Decision.namesOf(others));
         }
-        if (!isConsentedTo(list, lasts, majority)) {
+        if (!hasEnoughConsent(list, validFor, majority)) {
             return null;
         }
-        d.memory.lease = d.memory.lease.consented(d.seen, lasts);
+        d.memory.lease = d.memory.lease.withConsentGranted(d.seen, validFor);
         Duration again = Durations.shorter(d.loopWait(), d.effectiveTtl().dividedBy(4));
         return d.holdFor(again, Rule.LEADS_BY_CONSENT, problem);
     }
@@ -160,8 +160,8 @@ public record OutageRules(DecisionContext d, String problem) {
 
     /// Whether enough members have consented. Late responses are ignored, because a conflicting vote may have expired
     /// in the meantime.
-    private boolean isConsentedTo(FailsafeList list, Duration lasts, boolean majority) {
-        if (d.hasElapsed(d.memory.lease.askedNanos(), lasts.dividedBy(2))) {
+    private boolean hasEnoughConsent(FailsafeList list, Duration validFor, boolean majority) {
+        if (d.hasElapsed(d.memory.lease.askedNanos(), validFor.dividedBy(2))) {
             d.because("failsafe mode: the responses arrived too late");
             return false;
         }
@@ -182,12 +182,12 @@ public record OutageRules(DecisionContext d, String problem) {
     // ---- stopping
 
     private Decision stop(Duration left) {
-        d.memory.rewind = d.memory.rewind.suspect();
+        d.memory.rewind = d.memory.rewind.requireComparison();
         if (d.memory.steppingDown == null) {
             Demotion.begin(d, SteppingDown.Why.STORE_SILENT);
         }
         boolean stopping =
-                d.seen.runs(Stop.class) || d.seen.postgres() instanceof LocalPostgres.Stopping;
+                d.seen.isTaskRunning(Stop.class) || d.seen.postgres() instanceof LocalPostgres.Stopping;
         // A shutdown that began for another reason does not escalate in time by itself.
         boolean escalates =
                 d.seen.task() instanceof TaskView.Running(Stop stop, _, _)

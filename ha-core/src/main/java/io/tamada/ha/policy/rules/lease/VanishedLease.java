@@ -46,18 +46,18 @@ public final class VanishedLease {
                 holder == null
                         || left.compareTo(LeaseMargins.peerTimeout(d.seen.settings().timings()))
                                 > 0;
-        boolean hasProbed = !d.notYet(Rule.PROBE_LEADER);
+        boolean hasProbed = !d.hasNotFired(Rule.PROBE_LEADER);
         Decision probe = (waits && mayProbe) || hasProbed ? LeaderProbeRules.decide(d, view) : null;
         if (!waits) {
             return null;
         }
         // Election timeouts are measured from the start of the election.
-        d.memory.election = d.memory.election.racesSince(d.seen.now());
+        d.memory.election = d.memory.election.withRaceStart(d.seen.now());
         Duration again = Durations.shorter(left, holder != null ? SOON : Duration.ofSeconds(1));
         return probe != null
                 ? probe
                 : d.holdFor(
-                        LeaderProbeRules.limit(d, again), Rule.WAIT_FOR_LEASE_END, last.holder());
+                        LeaderProbeRules.shortenWait(d, again), Rule.WAIT_FOR_LEASE_END, last.holder());
     }
 
     /// Returns the latest time by which the holder's lease guard has stopped its server.
@@ -68,15 +68,15 @@ public final class VanishedLease {
         // A renewal may have been missed if it was just due, or if this member was not reading the
         // DCS.
         boolean justDue = overdue >= 0 && overdue < last.ttl().toNanos() / 4;
-        boolean blind = vanished - last.lastSeenNanos() > d.loopWait().toNanos() + margin;
-        return (justDue || blind ? vanished : last.firstSeenNanos())
+        boolean wasNotWatching = vanished - last.lastSeenNanos() > d.loopWait().toNanos() + margin;
+        return (justDue || wasNotWatching ? vanished : last.firstSeenNanos())
                 + last.ttl().minus(LeaseMargins.GUARD).toNanos();
     }
 
     /// Handles a primary that has just failed to reacquire its key.
     ///
     /// @return null if it must stop
-    public static @Nullable Decision tryAgain(DecisionContext d) {
+    public static @Nullable Decision retryDuringGrace(DecisionContext d) {
         long until = d.memory.lease.graceUntilNanos();
         return until != 0 && until - d.seen.now() > LeaseMargins.stop(d.effectiveTtl()).toNanos()
                 ? d.holdFor(Duration.ofMillis(500), Rule.RETAKE_LEASE_AGAIN)

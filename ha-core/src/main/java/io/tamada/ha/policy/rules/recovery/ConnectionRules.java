@@ -6,7 +6,7 @@ import io.tamada.ha.model.ServerHealth;
 import io.tamada.ha.model.StorageFault;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.questions.recovery.Connections;
+import io.tamada.ha.policy.questions.recovery.ConnectionFailures;
 import io.tamada.ha.policy.questions.recovery.StorageFaults;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.rules.leader.SuccessionRules;
@@ -38,11 +38,11 @@ public final class ConnectionRules {
         if (d.seen.lease() != null) {
             return failOver(
                     d,
-                    SuccessionRules.anyNear(d, view),
+                    SuccessionRules.findWithinLagLimit(d, view),
                     Rule.HUNG,
-                    Connections.refusesClients(d.seen));
+                    ConnectionFailures.refusesClients(d.seen));
         }
-        return Connections.refusesClients(d.seen) && !d.seen.postgres().mayAcceptWrites()
+        return ConnectionFailures.refusesClients(d.seen) && !d.seen.postgres().mayAcceptWrites()
                 ? restart(d)
                 : null;
     }
@@ -65,21 +65,21 @@ public final class ConnectionRules {
                     && u.elapsed().compareTo(d.ttl()) >= 0;
         }
         Duration limit = start.isZero() ? d.ttl() : start.minus(start.dividedBy(4));
-        return Connections.refusesClients(d.seen)
+        return ConnectionFailures.refusesClients(d.seen)
                 && failure.elapsed().compareTo(limit) >= 0
                 && failure.elapsed().compareTo(HUNG_MIN) >= 0;
     }
 
     /// @param orRestart whether to restart instead of waiting if no member can take over
     public static Decision failOver(
-            DecisionContext d, SuccessionRules.Answer successors, Rule rule, boolean orRestart) {
+            DecisionContext d, SuccessionRules.SuccessorSearch successors, Rule rule, boolean orRestart) {
         return switch (successors) {
-            case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.Yes _ ->
+            case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
+            case SuccessionRules.SuccessorSearch.Yes _ ->
                     Demotion.stepDown(d, SteppingDown.Why.FAILED_POSTGRES, rule);
-            case SuccessionRules.Answer.No(String reason) when !orRestart ->
+            case SuccessionRules.SuccessorSearch.No(String reason) when !orRestart ->
                     d.holdFor(SOON, Rule.NO_SUCCESSOR, reason);
-            case SuccessionRules.Answer.No(String reason) -> {
+            case SuccessionRules.SuccessorSearch.No(String reason) -> {
                 d.because("no member can take over: " + reason);
                 yield restart(d);
             }

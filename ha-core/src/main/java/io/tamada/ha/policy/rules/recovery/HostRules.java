@@ -52,11 +52,11 @@ public final class HostRules {
         if (d.paused() || fault.elapsed().compareTo(limit) < 0) {
             return null;
         }
-        return switch (SuccessionRules.anyNear(d, view)) {
-            case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.Yes _ -> release(d, view, fault);
-            case SuccessionRules.Answer.No(String reason) ->
-                    d.pass("no member can take over: " + reason);
+        return switch (SuccessionRules.findWithinLagLimit(d, view)) {
+            case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
+            case SuccessionRules.SuccessorSearch.Yes _ -> release(d, view, fault);
+            case SuccessionRules.SuccessorSearch.No(String reason) ->
+                    d.skipBecause("no member can take over: " + reason);
         };
     }
 
@@ -64,16 +64,16 @@ public final class HostRules {
     /// instead. The candidate of a switchover skips the comparison with the others if it has that position.
     private static Decision release(DecisionContext d, ClusterView view, HostFault fault) {
         Lsn sent = null;
-        switch (SuccessionRules.anyNear(d, view)) {
-            case SuccessionRules.Answer.Ask(Decision question) -> {
+        switch (SuccessionRules.findWithinLagLimit(d, view)) {
+            case SuccessionRules.SuccessorSearch.Ask(Decision question) -> {
                 return question;
             }
-            case SuccessionRules.Answer.Yes(List<MemberName> best) -> {
+            case SuccessionRules.SuccessorSearch.Yes(List<MemberName> best) -> {
                 if (d.answerOf(best.getFirst()) instanceof PeerAnswer.Answered a) {
                     sent = Lsn.max(a.position(), view.status().optime());
                 }
             }
-            case SuccessionRules.Answer.No(String reason) -> d.because(reason);
+            case SuccessionRules.SuccessorSearch.No(String reason) -> d.because(reason);
         }
         if (d.memory.steppingDown == null) {
             // A switchover in progress keeps its cause, so that this member resumes as the primary if no other takes

@@ -15,7 +15,7 @@ import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.questions.election.Candidates;
 import io.tamada.ha.policy.questions.election.LivePeers;
-import io.tamada.ha.policy.questions.election.RecordCheck;
+import io.tamada.ha.policy.questions.election.ClusterRecordCheck;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.questions.standby.SharedHistory;
 import io.tamada.ha.policy.questions.standby.Upstreams;
@@ -39,11 +39,11 @@ import org.jspecify.annotations.Nullable;
 public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.Stopped stopped) {
 
     /// How long a demoted member waits for a new leader before it starts without one.
-    private static final Duration SUCCESSION = Duration.ofSeconds(3);
+    private static final Duration SUCCESSOR_WAIT = Duration.ofSeconds(3);
 
     /// The shorter wait after a switchover in quorum mode. A successor that has lost another standby needs this
     /// member's position as a vote, and only a running server reports one.
-    private static final Duration SUCCESSION_BY_VOTES = Duration.ofSeconds(1);
+    private static final Duration SUCCESSOR_WAIT_IN_QUORUM_MODE = Duration.ofSeconds(1);
 
     private static final Duration SOON = Duration.ofMillis(500);
     private static final Duration RETRY = Duration.ofSeconds(2);
@@ -56,7 +56,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         HostFault fault = stopped.lastFailure() == null ? null : d.seen.hostFault();
         return d.first(
                 () -> down == null ? null : steppingDown(down),
-                () -> StorageRules.down(d),
+                () -> StorageRules.keepStopped(d),
                 () -> fault == null ? null : HostRules.handOver(d, view, fault),
                 this::afterFailedStart,
                 () -> StalledPromotion.afterCrashes(d, view),
@@ -75,7 +75,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         }
         d.memory.steppingDown = null;
         if (d.mayRelease(Rule.RELEASE_DOWN_IN_PAUSE)) {
-            return d.release(Rule.RELEASE_DOWN_IN_PAUSE, d.published());
+            return d.release(Rule.RELEASE_DOWN_IN_PAUSE, d.shutdownPosition());
         }
         // While a request is open, the former leader may be the only member that can take over.
         if (d.permits(Rule.START_STANDBY)
@@ -92,8 +92,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         if (down.why() == SteppingDown.Why.STALLED_PROMOTION && d.seen.lease() != null) {
             if (StalledPromotion.hasEndedRecovery(stopped)) {
                 d.memory.steppingDown = null;
-                d.memory.leader = d.memory.leader.replacesSyncKey(null);
-                d.memory.election = d.memory.election.staysOut(d.seen, false);
+                d.memory.leader = d.memory.leader.withSyncKeyToRestore(null);
+                d.memory.election = d.memory.election.withBackoff(d.seen, false);
                 return null;
             }
             Decision restore = StalledPromotion.restoreSyncKey(d, view);
@@ -106,9 +106,9 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
             return unverified;
         }
         if (d.mayRelease(Rule.RELEASE_STEPPING_DOWN)) {
-            return Demotion.release(d, Rule.RELEASE_STEPPING_DOWN, d.published());
+            return Demotion.release(d, Rule.RELEASE_STEPPING_DOWN, d.shutdownPosition());
         }
-        d.memory.rewind = d.memory.rewind.suspect();
+        d.memory.rewind = d.memory.rewind.requireComparison();
         long since = down.releasedAtNanos() != null ? down.releasedAtNanos() : down.sinceNanos();
         MemberName leader = view.leaderName();
         // A standby that gave up an unverified lease is a candidate, and may be the only one.
@@ -117,8 +117,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         boolean votes =
                 leader == null
                         && down.why() == SteppingDown.Why.SWITCHOVER
-                        && Candidates.quorumActive(d, view);
-        if (waits && !d.hasElapsed(since, votes ? SUCCESSION_BY_VOTES : SUCCESSION)) {
+                        && Candidates.isQuorumActive(d, view);
+        if (waits && !d.hasElapsed(since, votes ? SUCCESSOR_WAIT_IN_QUORUM_MODE : SUCCESSOR_WAIT)) {
             return d.holdFor(SOON, Rule.WAIT_FOR_SUCCESSOR);
         }
         d.memory.steppingDown = null;
@@ -135,13 +135,13 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
                                 || task instanceof PostgresTask.CrashRecovery
                                 || task instanceof PostgresTask.Rewind);
         if (!justFailed && !(d.memory.start.recovering() && stopped.lastFailure() != null)) {
-            return again();
+            return delayRetry();
         }
         boolean releases = d.seen.hostFault() == null && d.mayRelease(Rule.RELEASE_CANNOT_START);
         d.memory.start = d.memory.start.failureHandled(d.seen, !releases);
         if (releases) {
-            d.memory.rewind = d.memory.rewind.suspect();
-            return d.release(Rule.RELEASE_CANNOT_START, d.published());
+            d.memory.rewind = d.memory.rewind.requireComparison();
+            return d.release(Rule.RELEASE_CANNOT_START, d.shutdownPosition());
         }
 
         String problem = d.seen.failureOf(PostgresTask.class);
@@ -151,7 +151,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
 
     /// Delays the retry of a failed start, whatever woke the loop. The delay is longer after a
     /// failed rewind, whose data may never start.
-    private @Nullable Decision again() {
+    private @Nullable Decision delayRetry() {
         Long failed = d.memory.start.failedNanos();
         Duration pause = d.memory.rewind instanceof RewindState.Failed ? d.loopWait() : RETRY;
         return failed == null || d.hasElapsed(failed, pause)
@@ -164,12 +164,12 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     private Decision leading() {
         Decision delay = CommonRules.delayStart(d);
         if (delay != null) {
-            return d.first(() -> handOver(SuccessionRules.anyNear(d, view)), () -> delay);
+            return d.first(() -> handOver(SuccessionRules.findWithinLagLimit(d, view)), () -> delay);
         }
         Duration limit = d.seen.settings().primaryStartTimeout();
         ControlData control = stopped.control();
         Decision handOver =
-                limit.isZero() ? handOver(SuccessionRules.anyThatCanCommit(d, view)) : null;
+                limit.isZero() ? handOver(SuccessionRules.findAbleToCommit(d, view)) : null;
         if (handOver != null) {
             return handOver;
         }
@@ -182,7 +182,7 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
             // It accepts writes as soon as recovery ends, even if the agent is not running.
             var start = new PostgresTask.StartPrimary(d.startTimeout());
             return d.first(
-                    () -> LeaderRules.guarded(d), () -> d.begin(Rule.START_CRASHED_PRIMARY, start));
+                    () -> LeaderRules.activateFencing(d), () -> d.begin(Rule.START_CRASHED_PRIMARY, start));
         }
         if (d.standbyCluster()) {
             return d.first(
@@ -193,24 +193,24 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
                                     Upstreams.wanted(d, view, null),
                                     true));
         }
-        d.memory.rewind = d.memory.rewind.trust();
+        d.memory.rewind = d.memory.rewind.clearSuspicion();
         return d.startStandby(Rule.START_TO_PROMOTE, Upstream.none(), false);
     }
 
     /// Releases the lease if a healthy member can take over. This applies with `primary_start_timeout: 0`, or if the
     /// server keeps crashing.
-    private @Nullable Decision handOver(SuccessionRules.Answer successors) {
+    private @Nullable Decision handOver(SuccessionRules.SuccessorSearch successors) {
         return switch (successors) {
-            case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.Yes _ -> {
+            case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
+            case SuccessionRules.SuccessorSearch.Yes _ -> {
                 Demotion.begin(d, SteppingDown.Why.FAILED_POSTGRES);
                 // Single-user recovery would write past the fork point and force a rewind. Skip it,
                 // unless a standby could replay the new timeline from an archive over these pages.
-                d.memory.start = d.memory.start.skipsCrashRecovery(!d.seen.data().readsArchive());
+                d.memory.start = d.memory.start.withCrashRecoverySkipped(!d.seen.data().readsArchive());
                 yield Demotion.release(d, Rule.RELEASE_CRASHED, null);
             }
-            case SuccessionRules.Answer.No(String reason) ->
-                    d.pass("no immediate failover: " + reason);
+            case SuccessionRules.SuccessorSearch.No(String reason) ->
+                    d.skipBecause("no immediate failover: " + reason);
         };
     }
 
@@ -229,8 +229,8 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         boolean unchanged =
                 d.memory.rewind instanceof RewindState.Rewound
                         && !stopped.backupLabel()
-                        && !SharedHistory.isEvident(d, view);
-        if (!unchanged && !SharedHistory.isInDoubt(d, wanted)) {
+                        && !SharedHistory.leaderKeyShowsAllWal(d, view);
+        if (!unchanged && !SharedHistory.needsComparisonFirst(d, wanted)) {
             return d.startStandby(Rule.START_STANDBY, wanted, false, Upstreams.name(wanted));
         }
         // The server starts without an upstream, and the data is compared again when the task ends. The timeout for a
@@ -253,10 +253,10 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
         }
         boolean known =
                 stopped.backupLabel()
-                        ? SharedHistory.isEvident(d, view)
+                        ? SharedHistory.leaderKeyShowsAllWal(d, view)
                         : d.memory.rewind.wasExecuted();
-        if (!known && !d.memory.rewind.isOpen()) {
-            d.memory.rewind = d.memory.rewind.suspect();
+        if (!known && !d.memory.rewind.isUnresolved()) {
+            d.memory.rewind = d.memory.rewind.requireComparison();
         }
         return RewindRules.decide(d, view, leader);
     }
@@ -265,26 +265,26 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     /// data from a disk snapshot would seem to be ahead in the election; a standby recovers without writing. If the DCS
     /// was restored too, only the other members know how far the WAL had reached.
     private @Nullable Decision recover() {
-        Set<MemberName> starting = RecordCheck.stillStarting(d);
+        Set<MemberName> starting = ClusterRecordCheck.stillStarting(d);
         // One response is enough: a longer wait would let the standbys elect without this data.
         if (!starting.isEmpty()
-                && starting.equals(RecordCheck.otherMembers(d))
-                && !d.hasLasted(d.memory.agent.firstTurnNanos(), LivePeers.limit(d))) {
+                && starting.equals(ClusterRecordCheck.otherMembers(d))
+                && !d.hasLasted(d.memory.agent.firstTurnNanos(), LivePeers.maxWait(d))) {
             return d.holdFor(SOON, Rule.WAIT_FOR_MEMBERS, starting);
         }
-        boolean compares = mayFollowUnrecovered();
+        boolean compares = maySkipSingleUserRecovery();
         Decision promotion = compares ? awaitPromotion() : null;
         if (promotion != null) {
             return promotion;
         }
-        if ((compares || view.isLeaderless()) && d.notYet(Rule.READ_WAL_END)) {
-            return d.said(new Decision.ReadWalEnd(Rule.READ_WAL_END));
+        if ((compares || view.isLeaderless()) && d.hasNotFired(Rule.READ_WAL_END)) {
+            return d.withMessage(new Decision.ReadWalEnd(Rule.READ_WAL_END));
         }
-        d.memory.start = d.memory.start.skipsCrashRecovery(true);
+        d.memory.start = d.memory.start.withCrashRecoverySkipped(true);
         if (compares && leaderHasAllWal()) {
-            return d.pass("no single-user recovery: the leader has all local WAL");
+            return d.skipBecause("no single-user recovery: the leader has all local WAL");
         }
-        Lsn lost = view.isLeaderless() ? RecordCheck.lostFromDisk(d) : null;
+        Lsn lost = view.isLeaderless() ? ClusterRecordCheck.lostFromDisk(d) : null;
         if (lost != null) {
             d.warn("the data has lost WAL that it had written, up to " + lost);
             return null;
@@ -295,15 +295,15 @@ public record RecoveryRules(DecisionContext d, ClusterView view, LocalPostgres.S
     /// Whether single-user recovery may be skipped. It writes a checkpoint past the fork point, and so forces a rewind
     /// of data that may need none. If it is skipped, the server starts without an upstream and is compared once it has
     /// replayed its WAL. That is unsafe with an archive, from which it could get the new timeline first.
-    private boolean mayFollowUnrecovered() {
-        return d.anotherLeads(view) && !d.standbyCluster() && !d.seen.data().readsArchive();
+    private boolean maySkipSingleUserRecovery() {
+        return d.anotherMemberLeads(view) && !d.standbyCluster() && !d.seen.data().readsArchive();
     }
 
     /// Waits for the leader's promotion, which determines the fork point. The wait is short, because it delays the
     /// recovery of data that has diverged.
     private @Nullable Decision awaitPromotion() {
-        return RewindRules.canAnswer(view, Upstreams.authority(d, view, view.leaderName()))
-                        || d.hasLasted(d.memory.waits.waiting(), SUCCESSION)
+        return RewindRules.canBeCompared(view, Upstreams.comparisonSource(d, view, view.leaderName()))
+                        || d.hasLasted(d.memory.waits.waiting(), SUCCESSOR_WAIT)
                 ? null
                 : RewindRules.waitForLeader(d);
     }

@@ -11,9 +11,9 @@ import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Durations;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.SiteHandover;
-import io.tamada.ha.policy.questions.election.Origins;
+import io.tamada.ha.policy.questions.election.TimelineOrigins;
 import io.tamada.ha.policy.questions.election.Timelines;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.rules.sync.SyncStandbyRelease;
@@ -30,8 +30,8 @@ public final class RewindRules {
 
     private static final Duration SOON = Duration.ofSeconds(1);
 
-    private static final Duration PROMOTION = Duration.ofSeconds(15);
-    private static final Duration USUAL_PROMOTION = Duration.ofSeconds(2);
+    private static final Duration MAX_PROMOTION_WAIT = Duration.ofSeconds(15);
+    private static final Duration USUAL_PROMOTION_TIME = Duration.ofSeconds(2);
     private static final Duration VERY_SOON = Duration.ofMillis(200);
 
     private static final String UNDECIDED = "cannot determine whether the data has diverged: ";
@@ -41,13 +41,13 @@ public final class RewindRules {
     /// @return null if the member may follow the leader
     public static @Nullable Decision decide(
             DecisionContext d, ClusterView view, @Nullable MemberName leader) {
-        Upstream source = Upstreams.authority(d, view, leader);
-        if (Origins.isUnauthorized(d.seen)) {
+        Upstream source = Upstreams.comparisonSource(d, view, leader);
+        if (TimelineOrigins.isUnauthorized(d.seen)) {
             // Without a leader the server runs as a standby, so that an operator can choose it.
             return source.isNone() ? null : d.hold(Rule.UNAUTHORIZED_TIMELINE_KEPT);
         }
         if (source.isNone()) {
-            return d.memory.rewind instanceof RewindState.Needed needed && needed.isForGood()
+            return d.memory.rewind instanceof RewindState.Needed needed && needed.isUnrewindable()
                     ? refuseToFollow(d, needed.reason())
                     : null;
         }
@@ -72,10 +72,10 @@ public final class RewindRules {
         if (source instanceof Upstream.Remote(StandbyCluster remote) && remote.host() == null) {
             // The source cluster is known only by its archive, so there is no server to compare
             // with or wait for.
-            d.memory.rewind = d.memory.rewind.trust();
+            d.memory.rewind = d.memory.rewind.clearSuspicion();
             return null;
         }
-        if (!canAnswer(view, source)) {
+        if (!canBeCompared(view, source)) {
             return waitForLeader(d);
         }
         if (Timelines.conflictsWithLeader(d.seen)) {
@@ -91,11 +91,11 @@ public final class RewindRules {
             }
             if (d.memory.cluster.isLeaderOverdue(d.seen)) {
                 // A login to a lost host would block this member during the election.
-                return d.pass(UNDECIDED + "the leader has stopped renewing its lease");
+                return d.skipBecause(UNDECIDED + "the leader has stopped renewing its lease");
             }
         }
         if (!source.equals(d.seen.evidence().compared())) {
-            return d.said(new Decision.Compare(Rule.COMPARE_WITH_LEADER, source));
+            return d.withMessage(new Decision.Compare(Rule.COMPARE_WITH_LEADER, source));
         }
         switch (d.seen.evidence().divergence()) {
             case Divergence.None _ -> d.memory.rewind = new RewindState.NotNeeded();
@@ -104,7 +104,7 @@ public final class RewindRules {
                     when d.seen.postgres() instanceof LocalPostgres.Stopped s && s.backupLabel() ->
                     d.because("the backup must be recovered first: " + reason);
             case Divergence.Diverged(String reason, boolean rewindable) -> {
-                boolean repairable = rewindable && !Problems.isOnLaterTimeline(d.seen);
+                boolean repairable = rewindable && !LocalProblems.isOnLaterTimeline(d.seen);
                 d.memory.rewind = new RewindState.Needed(reason, repairable);
                 // The waits for the repair are measured from now, and not from the election.
                 d.memory.waits = d.memory.waits.waits(d.seen, false);
@@ -122,15 +122,15 @@ public final class RewindRules {
         String problem = "the leader is not running as a primary yet";
         d.because(UNDECIDED + problem);
         Long since = d.memory.waits.waiting();
-        Duration again = d.hasLasted(since, USUAL_PROMOTION) ? SOON : VERY_SOON;
+        Duration again = d.hasLasted(since, USUAL_PROMOTION_TIME) ? SOON : VERY_SOON;
         return d.seen.postgres().isUp()
-                        || d.hasLasted(since, PROMOTION)
+                        || d.hasLasted(since, MAX_PROMOTION_WAIT)
                         || d.memory.cluster.isLeaderOverdue(d.seen)
                 ? null
                 : d.holdFor(again, Rule.DIVERGENCE_UNKNOWN, problem);
     }
 
-    public static boolean canAnswer(ClusterView view, Upstream source) {
+    public static boolean canBeCompared(ClusterView view, Upstream source) {
         if (!(source instanceof Upstream.Member(MemberName name, _))) {
             return true;
         }
@@ -141,23 +141,23 @@ public final class RewindRules {
     private static @Nullable Decision repair(
             DecisionContext d, ClusterView view, Upstream source, RewindState.Needed needed) {
         String reason = needed.reason();
-        if (SiteHandover.isOpen(d.seen) && !needed.isForGood()) {
-            return d.pass("not rewinding WAL that the other site never received: " + reason);
+        if (SiteHandover.isOpen(d.seen) && !needed.isUnrewindable()) {
+            return d.skipBecause("not rewinding WAL that the other site never received: " + reason);
         }
-        if (Problems.isOnLaterTimeline(d.seen)) {
+        if (LocalProblems.isOnLaterTimeline(d.seen)) {
             alarm(d);
             return d.hold(Rule.NEWER_TIMELINE_KEPT);
         }
-        if ((Problems.canRewind(d.seen) || Problems.mayCloneDiverged(d.seen))
-                && SyncStandbyRelease.keepsData(d, view, d.memory.waits.waiting())) {
+        if ((LocalProblems.canRewind(d.seen) || LocalProblems.mayCloneDiverged(d.seen))
+                && SyncStandbyRelease.mustKeepData(d, view, d.memory.waits.waiting())) {
             return d.holdFor(SOON, Rule.WAIT_TO_LEAVE_SYNC_KEY);
         }
-        if (needed.isForGood()) {
+        if (needed.isUnrewindable()) {
             return sameNumberedBranch(d, source, reason);
         }
-        if (Problems.canRewind(d.seen)) {
-            if (leaderGoesFirst(d, view)) {
-                return d.pass("not rewinding before the leader follows the source: " + reason);
+        if (LocalProblems.canRewind(d.seen)) {
+            if (mustWaitForStandbyLeader(d, view)) {
+                return d.skipBecause("not rewinding before the leader follows the source: " + reason);
             }
             PostgresTask rewind = new PostgresTask.Rewind(source);
             Decision pause = pauseAfterFailure(d, Rule.REWIND_FAILED, rewind);
@@ -170,7 +170,7 @@ public final class RewindRules {
             }
             return d.begin(Rule.REWIND, rewind, reason);
         }
-        if (Problems.mayCloneDiverged(d.seen)) {
+        if (LocalProblems.mayCloneDiverged(d.seen)) {
             return reinitialize(d, Rule.CLONE_DIVERGED, source, reason);
         }
         alarm(d);
@@ -180,9 +180,9 @@ public final class RewindRules {
     /// Whether the standby leader must be rewound before this member. A member of a standby cluster is rewound to the
     /// remote source, but streams from its leader, so it waits until that leader has left the abandoned timeline. This
     /// also covers the start of a demotion, before the primary has recorded the [SiteHandover].
-    private static boolean leaderGoesFirst(DecisionContext d, ClusterView view) {
+    private static boolean mustWaitForStandbyLeader(DecisionContext d, ClusterView view) {
         MemberStatus leader = view.leaderMember();
-        if (!d.standbyCluster() || !d.anotherLeads(view)) {
+        if (!d.standbyCluster() || !d.anotherMemberLeads(view)) {
             return false;
         }
         return leader == null
@@ -196,7 +196,7 @@ public final class RewindRules {
     /// number, so it would neither rewind nor refuse to stream, and would corrupt the data. This member must therefore
     /// be reinitialized before it follows the leader.
     private static Decision sameNumberedBranch(DecisionContext d, Upstream source, String reason) {
-        if (Problems.mayCloneUnrewindable(d.seen)) {
+        if (LocalProblems.mayCloneUnrewindable(d.seen)) {
             return reinitialize(d, Rule.CLONE_DIVERGED, source, reason);
         }
         return refuseToFollow(d, reason);
@@ -209,7 +209,7 @@ public final class RewindRules {
 
     private static @Nullable Decision afterFailure(
             DecisionContext d, Upstream source, String problem) {
-        if (Problems.mayCloneAfterFailure(d.seen)) {
+        if (LocalProblems.mayCloneAfterFailure(d.seen)) {
             return reinitialize(d, Rule.CLONE_AFTER_REWIND_FAILED, source, problem);
         }
         alarm(d);
@@ -231,7 +231,7 @@ public final class RewindRules {
         if (failed == null) {
             return null;
         }
-        Duration left = failed.pauseLeft(d.seen, repair);
+        Duration left = failed.remainingDelay(d.seen, repair);
         return left.isZero()
                 ? null
                 : d.holdFor(Durations.shorter(left, d.loopWait()), rule, failed.problem());
@@ -244,7 +244,7 @@ public final class RewindRules {
     }
 
     private static void alarm(DecisionContext d) {
-        Finding alarm = Problems.of(d.seen, d.memory.rewind);
+        Finding alarm = LocalProblems.of(d.seen, d.memory.rewind);
         if (alarm != null) {
             d.alarm(alarm);
         }

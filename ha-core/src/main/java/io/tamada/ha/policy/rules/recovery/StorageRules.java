@@ -25,20 +25,20 @@ public final class StorageRules {
     /// Hands over as soon as another member can take over. Until then the leader keeps running,
     /// because its storage may still serve reads and some writes.
     public static @Nullable Decision handOver(DecisionContext d, ClusterView view) {
-        StorageFault fault = StorageFaults.certain(d.seen);
+        StorageFault fault = StorageFaults.confirmedFault(d.seen);
         if (fault == null || !d.permits(Rule.HAND_OVER_STORAGE)) {
             return null;
         }
-        return switch (SuccessionRules.anyNear(d, view)) {
-            case SuccessionRules.Answer.Ask(Decision question) -> question;
-            case SuccessionRules.Answer.Yes _ -> {
+        return switch (SuccessionRules.findWithinLagLimit(d, view)) {
+            case SuccessionRules.SuccessorSearch.Ask(Decision question) -> question;
+            case SuccessionRules.SuccessorSearch.Yes _ -> {
                 Demotion.begin(d, SteppingDown.Why.FAILED_POSTGRES);
                 var mode = fault.answers() ? Stop.Mode.FAST : Stop.Mode.IMMEDIATE;
                 var stop = new Stop(mode, false, STOP_LIMIT, Stop.Reason.DEMOTION);
                 yield d.begin(Rule.HAND_OVER_STORAGE, stop, fault.problem());
             }
-            case SuccessionRules.Answer.No(String reason) ->
-                    d.pass(fault.problem() + ", but no member can take over: " + reason);
+            case SuccessionRules.SuccessorSearch.No(String reason) ->
+                    d.skipBecause(fault.problem() + ", but no member can take over: " + reason);
         };
     }
 
@@ -50,7 +50,7 @@ public final class StorageRules {
         if (!d.permits(Rule.STOP_DETACHED) || d.seen.lease() != null) {
             return null;
         }
-        d.memory.rewind = d.memory.rewind.suspect();
+        d.memory.rewind = d.memory.rewind.requireComparison();
         return d.seen.postgres().mayAcceptWrites()
                 ? Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE)
                 : d.begin(Rule.STOP_DETACHED, Demotion.STOP_IMMEDIATELY, problem);
@@ -58,13 +58,13 @@ public final class StorageRules {
 
     /// Keeps a stopped server down until its storage accepts writes again, because every start
     /// would crash.
-    static @Nullable Decision down(DecisionContext d) {
-        StorageFault fault = StorageFaults.certain(d.seen);
+    static @Nullable Decision keepStopped(DecisionContext d) {
+        StorageFault fault = StorageFaults.confirmedFault(d.seen);
         if (fault == null) {
             return null;
         }
         return d.mayRelease(Rule.RELEASE_STORAGE)
-                ? d.release(Rule.RELEASE_STORAGE, d.published(), fault.problem())
+                ? d.release(Rule.RELEASE_STORAGE, d.shutdownPosition(), fault.problem())
                 : d.hold(Rule.WAIT_FOR_STORAGE, fault.problem());
     }
 }

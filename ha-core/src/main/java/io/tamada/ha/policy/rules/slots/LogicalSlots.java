@@ -50,7 +50,7 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
             return null;
         }
         if (standby.replayPaused() && d.seen.facts().delaysReplay()) {
-            return d.pass(
+            return d.skipBecause(
                     "logical slots %s are missing; a restart would end the pause of replay"
                             .formatted(missing));
         }
@@ -60,12 +60,12 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         // A copy would wait for WAL that this standby does not receive, and the member would refuse a reinitialization
         // meanwhile.
         if (!claimed && !standby.isStreaming() && !hasWalOf(missing)) {
-            return d.pass(
+            return d.skipBecause(
                     "logical slots %s are missing; this standby lacks the WAL of their consumers"
                             .formatted(missing));
         }
         if (!claimed && last != null && !d.hasElapsed(last.atNanos(), pause(attempt))) {
-            return d.pass(
+            return d.skipBecause(
                     "logical slots %s are missing; the next attempt to copy them is not due yet"
                             .formatted(missing));
         }
@@ -75,21 +75,21 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
         if (!claimed) {
             if (!(d.outcome(Rule.CHECK_LOGICAL_SLOTS)
                     instanceof Outcome.OfOrder(OrderResult result))) {
-                return d.said(
+                return d.withMessage(
                         new Decision.AskSlots(Rule.CHECK_LOGICAL_SLOTS, source, missing),
                         missing,
                         leader.name());
             }
             if (result instanceof OrderResult.Failed(String problem)) {
-                d.memory.standby = d.memory.standby.copiesSlots(attempt);
-                return d.pass("logical slots %s cannot be copied: %s".formatted(missing, problem));
+                d.memory.standby = d.memory.standby.withSlotCopy(attempt);
+                return d.skipBecause("logical slots %s cannot be copied: %s".formatted(missing, problem));
             }
         }
-        return RestartTurnRules.take(
+        return RestartTurnRules.restartInTurn(
                 d,
                 view,
                 () -> {
-                    d.memory.standby = d.memory.standby.copiesSlots(attempt);
+                    d.memory.standby = d.memory.standby.withSlotCopy(attempt);
                     return d.begin(
                             Rule.COPY_LOGICAL_SLOTS,
                             new PostgresTask.CopyLogicalSlots(source, missing),
@@ -125,11 +125,11 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
     /// the catalog rows that they need.
     ///
     /// @return null if all copies are safe, or the leader cannot be queried now
-    public @Nullable Decision prove() {
+    public @Nullable Decision verifyCopies() {
         Map<String, SlotFacts> unproven = new TreeMap<>(standby.server().slots());
         unproven.values().removeIf(slot -> !slot.unproven());
         MemberStatus leader = primary();
-        if (leader == null || unproven.isEmpty() || !d.notYet(Rule.PROVE_LOGICAL_SLOTS)) {
+        if (leader == null || unproven.isEmpty() || !d.hasNotFired(Rule.PROVE_LOGICAL_SLOTS)) {
             return null;
         }
         String feedback = SlotNames.of(Upstreams.nextToLeader(d, view));
@@ -167,7 +167,7 @@ public record LogicalSlots(DecisionContext d, ClusterView view, LocalPostgres.St
             // A copy that differs from the definition is replaced only if the leader's slot matches the definition.
             if (here == null
                     || here.lost()
-                    || !SlotComparison.isOfKind(declared, here)
+                    || !SlotComparison.matchesDefinition(declared, here)
                     || d.seen.facts().outdatedSlots().contains(e.getKey())) {
                 names.add(e.getKey());
             }

@@ -8,7 +8,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Outcome;
 import io.tamada.ha.policy.Rule;
-import io.tamada.ha.policy.questions.election.Origins;
+import io.tamada.ha.policy.questions.election.TimelineOrigins;
 import io.tamada.ha.policy.questions.election.Timelines;
 import io.tamada.ha.policy.questions.standby.CopiedData;
 import io.tamada.ha.policy.questions.standby.SharedHistory;
@@ -35,7 +35,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
 
     private static final Duration SOON = Duration.ofSeconds(1);
     private static final Duration VERY_SOON = Duration.ofMillis(200);
-    private static final Duration SETTLING = Duration.ofSeconds(5);
+    private static final Duration FAST_POLLING_TIME = Duration.ofSeconds(5);
 
     /// Fences a second primary, before all other follower rules. A server that is shutting down may
     /// still have clients that write.
@@ -46,7 +46,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     }
 
     public @Nullable Decision follow() {
-        if (Origins.isUnauthorized(d.seen) && !d.seen.postgres().mayAcceptWrites()) {
+        if (TimelineOrigins.isUnauthorized(d.seen) && !d.seen.postgres().mayAcceptWrites()) {
             return d.hold(Rule.UNAUTHORIZED_TIMELINE_KEPT);
         }
         return switch (d.seen.postgres()) {
@@ -73,32 +73,32 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         if (!waitsElsewhere) {
             return new MissingWalRules(d, view, leader).decide();
         }
-        boolean early = demandProof(wanted);
-        boolean pending = d.memory.rewind.isPending() && d.notYet(Rule.FOLLOW);
+        boolean awaitsPromotion = scheduleComparison(wanted);
+        boolean pending = d.memory.rewind.isPending() && d.hasNotFired(Rule.FOLLOW);
         return d.firstIfAny(
                 () -> pending ? RewindRules.decide(d, view, leader) : null,
-                () -> early || SharedHistory.isInDoubt(d, wanted) ? null : repoint(d, wanted));
+                () -> awaitsPromotion || SharedHistory.needsComparisonFirst(d, wanted) ? null : changeUpstream(d, wanted));
     }
 
     private @Nullable Decision standby(LocalPostgres.Standby standby) {
-        d.memory.election = d.memory.election.positionIsFinal(null);
+        d.memory.election = d.memory.election.withFinalPositionFor(null);
         d.memory.steppingDown = null;
-        d.memory.election = d.memory.election.winsUnder(null);
-        StarvedStandbyRules.repair(d, view, leader);
+        d.memory.election = d.memory.election.withWonRequest(null);
+        StandbyWithoutWalRules.repair(d, view, leader);
         Upstream wanted = Upstreams.wanted(d, view, leader);
         if (d.paused() && wanted.isNone()) {
             return null;
         }
-        suspectNewTimeline(standby);
+        scheduleComparisonIfNeeded(standby);
         boolean moves = !wanted.equals(standby.upstream());
-        boolean early = moves && demandProof(wanted);
-        Decision rewind = d.memory.rewind.isOpen() ? RewindRules.decide(d, view, leader) : null;
+        boolean awaitsPromotion = moves && scheduleComparison(wanted);
+        Decision rewind = d.memory.rewind.isUnresolved() ? RewindRules.decide(d, view, leader) : null;
         if (rewind instanceof Decision.Compare
                 || (rewind instanceof Decision.Begin && d.permits(rewind.rule()))) {
             return rewind;
         }
-        if (SharedHistory.isRefuted(d, view) && !Upstream.none().equals(standby.upstream())) {
-            return d.firstIfAny(() -> repoint(d, Upstream.none()), () -> rewind);
+        if (SharedHistory.isKnownDiverged(d, view) && !Upstream.none().equals(standby.upstream())) {
+            return d.firstIfAny(() -> changeUpstream(d, Upstream.none()), () -> rewind);
         }
         if (rewind != null || (d.memory.rewind.divergence() != null && !d.standbyCluster())) {
             return rewind;
@@ -107,26 +107,26 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                 () -> RecoveryConflicts.endForCommits(d),
                 () -> resumeReplay(standby),
                 () ->
-                        moves && (early || SharedHistory.isInDoubt(d, wanted))
+                        moves && (awaitsPromotion || SharedHistory.needsComparisonFirst(d, wanted))
                                 ? awaitComparison()
                                 : null,
-                () -> moves ? repoint(d, wanted) : new MissingWalRules(d, view, leader).decide());
+                () -> moves ? changeUpstream(d, wanted) : new MissingWalRules(d, view, leader).decide());
     }
 
     /// Schedules a timeline comparison before the upstream is changed, because the last comparison was with an earlier
     /// leader.
     ///
     /// @return whether the comparison must wait for the leader's promotion
-    private boolean demandProof(Upstream wanted) {
+    private boolean scheduleComparison(Upstream wanted) {
         if (wanted.isNone()
-                || !d.notYet(Rule.FOLLOW)
-                || d.memory.rewind.isOpen()
-                || SharedHistory.isEvident(d, view)) {
+                || !d.hasNotFired(Rule.FOLLOW)
+                || d.memory.rewind.isUnresolved()
+                || SharedHistory.leaderKeyShowsAllWal(d, view)) {
             return false;
         }
-        boolean promoted = RewindRules.canAnswer(view, Upstreams.authority(d, view, leader));
+        boolean promoted = RewindRules.canBeCompared(view, Upstreams.comparisonSource(d, view, leader));
         if (promoted) {
-            d.memory.rewind = d.memory.rewind.suspect();
+            d.memory.rewind = d.memory.rewind.requireComparison();
         }
         return !promoted;
     }
@@ -135,15 +135,15 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         // Polling is fast at first because commits may wait for this standby, but slow once a comparison has run,
         // because each one opens a connection to the leader.
         Duration again =
-                d.notYet(Rule.COMPARE_WITH_LEADER)
-                                && !d.hasLasted(d.memory.waits.waiting(), SETTLING)
+                d.hasNotFired(Rule.COMPARE_WITH_LEADER)
+                                && !d.hasLasted(d.memory.waits.waiting(), FAST_POLLING_TIME)
                         ? VERY_SOON
                         : SOON;
         return d.first(
                 () -> LeaderProbeRules.decide(d, view),
                 () ->
                         d.holdFor(
-                                LeaderProbeRules.limit(d, again),
+                                LeaderProbeRules.shortenWait(d, again),
                                 Rule.DIVERGENCE_UNKNOWN,
                                 "timelines must be compared before streaming starts"));
     }
@@ -155,7 +155,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                 && !d.seen.facts().delaysReplay()
                 && standby.server().version() >= 140_000
                 && d.permits(Rule.RESUME_REPLAY)
-                && d.notYet(Rule.RESUME_REPLAY)) {
+                && d.hasNotFired(Rule.RESUME_REPLAY)) {
             return d.operate(Rule.RESUME_REPLAY, new PostgresOrder.ResumeReplay());
         }
         return null;
@@ -163,29 +163,29 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
 
     /// Schedules a timeline comparison if the leader is on a newer timeline or another branch, or
     /// streaming does not start.
-    private void suspectNewTimeline(LocalPostgres.Standby standby) {
+    private void scheduleComparisonIfNeeded(LocalPostgres.Standby standby) {
         // The leader's member key shows another branch even before the promotion. An open stream does not disprove
         // that, because a diverged standby receives the rest of its timeline again and again.
         boolean elsewhere =
                 Timelines.relationToLeader(view, d.seen.data().lineage(), standby.position())
                         .isDiverged();
-        if ((standby.isStreaming() && !elsewhere) || d.memory.rewind.isOpen()) {
+        if ((standby.isStreaming() && !elsewhere) || d.memory.rewind.isUnresolved()) {
             return;
         }
         MemberStatus leading = view.member(leader);
         boolean newer = isOnNewerTimeline(leading, standby);
         boolean unchecked = d.memory.rewind instanceof RewindState.Unsuspected;
         if (newer || elsewhere || (unchecked && leading != null && leading.isPrimary())) {
-            d.memory.rewind = d.memory.rewind.suspect();
+            d.memory.rewind = d.memory.rewind.requireComparison();
         }
     }
 
-    public static @Nullable Decision repoint(DecisionContext d, Upstream wanted) {
+    public static @Nullable Decision changeUpstream(DecisionContext d, Upstream wanted) {
         String name = Upstreams.name(wanted);
         Outcome tried = d.outcome(Rule.FOLLOW);
         if (tried == null) {
-            if (!d.memory.rewind.isOpen()) {
-                d.memory.rewind = d.memory.rewind.suspect();
+            if (!d.memory.rewind.isUnresolved()) {
+                d.memory.rewind = d.memory.rewind.requireComparison();
             }
             return d.operate(Rule.FOLLOW, new PostgresOrder.Follow(wanted, false), name);
         }
@@ -198,7 +198,7 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
                                     new PostgresTask.Restart(wanted, d.startTimeout()),
                                     name);
             return !wanted.isNone() && streamsFromPrimary(d)
-                    ? RestartTurnRules.take(d, d.storedView(), restart)
+                    ? RestartTurnRules.restartInTurn(d, d.storedView(), restart)
                     : restart.get();
         }
         String problem = d.failure(Rule.FOLLOW);
@@ -229,18 +229,18 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
         LogicalSlots slots = new LogicalSlots(d, view, standby);
         boolean ownKey = leader.equals(d.me()) && !d.paused();
         return d.first(
-                () -> CommonRules.perform(d, view),
+                () -> CommonRules.configureAndSyncSlots(d, view),
                 () -> SiteHandoverRules.confirm(d, view),
                 () ->
                         d.seen.facts().refusesQueries()
                                 ? null
-                                : d.firstIfAny(slots::copy, slots::prove),
+                                : d.firstIfAny(slots::copy, slots::verifyCopies),
                 () -> ownKey ? d.hold(Rule.LEASE_NOT_REGAINED) : LeaderProbeRules.decide(d, view),
-                this::rest);
+                this::waitForNextCycle);
     }
 
-    private Decision rest() {
-        Duration next = LeaderProbeRules.limit(d, nextCycleDelay(isSettled()));
+    private Decision waitForNextCycle() {
+        Duration next = LeaderProbeRules.shortenWait(d, nextCycleDelay(isSettled()));
         String divergence = d.memory.rewind.divergence();
         if (divergence != null && !d.standbyCluster()) {
             return d.holdFor(next, Rule.DIVERGED_FOR_GOOD, divergence);
@@ -252,10 +252,10 @@ public record FollowerRules(DecisionContext d, ClusterView view, MemberName lead
     /// Returns the time until the next cycle. Cycles run more often after a change, so that other members see the
     /// result quickly.
     private Duration nextCycleDelay(boolean settled) {
-        d.memory.waits = d.memory.waits.settles(d.seen, settled);
+        d.memory.waits = d.memory.waits.withSettled(d.seen, settled);
         return settled
                 ? d.loopWait()
-                : d.hasLasted(d.memory.waits.unsettled(), SETTLING) ? SOON : VERY_SOON;
+                : d.hasLasted(d.memory.waits.unsettled(), FAST_POLLING_TIME) ? SOON : VERY_SOON;
     }
 
     /// Whether the standby is in a steady state: it should have no upstream, or it streams on the leader's timeline and

@@ -9,7 +9,7 @@ import io.tamada.ha.model.Upstream;
 import io.tamada.ha.policy.Decision;
 import io.tamada.ha.policy.Rule;
 import io.tamada.ha.policy.questions.election.Candidates;
-import io.tamada.ha.policy.questions.recovery.Problems;
+import io.tamada.ha.policy.questions.recovery.LocalProblems;
 import io.tamada.ha.policy.questions.standby.Upstreams;
 import io.tamada.ha.policy.rules.DecisionContext;
 import io.tamada.ha.policy.rules.recovery.RewindRules;
@@ -25,17 +25,17 @@ import org.jspecify.annotations.Nullable;
 public record MissingWalRules(DecisionContext d, ClusterView view, MemberName leader) {
 
     /// How long to wait if there is an archive, which may still supply WAL that the upstream has removed.
-    private static final Duration ARCHIVE = Duration.ofMinutes(10);
+    private static final Duration ARCHIVE_WAIT = Duration.ofMinutes(10);
 
     /// @return null if the data is kept
     @Nullable Decision decide() {
         MissingWal missing = d.seen.missingWal();
         if (missing == null
                 || !d.permits(Rule.CLONE_FOR_MISSING_WAL)
-                || !Problems.mayCloneForWal(d.seen, d.memory.standby.clonedForWalNanos())) {
+                || !LocalProblems.mayCloneForWal(d.seen, d.memory.standby.clonedForWalNanos())) {
             return null;
         }
-        Decision comparison = compared();
+        Decision comparison = compareTimelines();
         if (comparison != null) {
             return comparison;
         }
@@ -44,29 +44,29 @@ public record MissingWalRules(DecisionContext d, ClusterView view, MemberName le
         RepairAttempts failed = d.memory.standby.failedRepair();
         if (obstacle == null
                 && failed != null
-                && failed.pauseLeft(d.seen, new PostgresTask.Reinitialize(source, false))
+                && failed.remainingDelay(d.seen, new PostgresTask.Reinitialize(source, false))
                         .isPositive()) {
             obstacle = failed.problem();
         }
         if (obstacle != null) {
-            return d.pass("postponing reinitialization: " + obstacle);
+            return d.skipBecause("postponing reinitialization: " + obstacle);
         }
-        d.memory.standby = d.memory.standby.clonesForWal(d.seen.now());
+        d.memory.standby = d.memory.standby.withClonedForWal(d.seen.now());
         return RewindRules.reinitialize(d, Rule.CLONE_FOR_MISSING_WAL, source, missing.problem());
     }
 
     /// Compares the timelines before a reinitialization. Diverged data may contain the only copy of some commits, and
     /// is handled by the rewind rules.
-    private @Nullable Decision compared() {
+    private @Nullable Decision compareTimelines() {
         if (d.memory.rewind instanceof RewindState.Unsuspected) {
-            d.memory.rewind = d.memory.rewind.suspect();
+            d.memory.rewind = d.memory.rewind.requireComparison();
         }
         return d.memory.rewind.isPending() ? RewindRules.decide(d, view, leader) : null;
     }
 
     /// Returns why the data must be kept for now; null if it may be replaced.
     private @Nullable String obstacle(MissingWal missing) {
-        Duration timeout = missing.archive() ? ARCHIVE : d.ttl();
+        Duration timeout = missing.archive() ? ARCHIVE_WAIT : d.ttl();
         if (missing.elapsed().compareTo(timeout) < 0) {
             return "waiting up to " + timeout.toSeconds() + " s for the WAL to become available";
         }
@@ -78,16 +78,16 @@ public record MissingWalRules(DecisionContext d, ClusterView view, MemberName le
         if (source == null || !source.isRunning() || source.connUrl() == null) {
             return "the leader is not running";
         }
-        if (Candidates.syncActive(d, view) && view.sync().value().includes(d.me())) {
+        if (Candidates.isSyncActive(d, view) && view.sync().value().includes(d.me())) {
             return "this member is a synchronous standby and may be needed";
         }
-        return others();
+        return waitForOtherMembers();
     }
 
     /// Returns why another member is reinitialized first; null if none is. Members are reinitialized one at a time, in
     /// name order. Each publishes that it lacks WAL for one ttl before it starts, so members that start later know
     /// about it.
-    private @Nullable String others() {
+    private @Nullable String waitForOtherMembers() {
         for (MemberStatus other : view.members().values()) {
             boolean goesFirst =
                     other.lacksWal()

@@ -30,16 +30,16 @@ public final class RecoveryConflicts {
     /// its local WAL.
     public static @Nullable Decision endForElection(DecisionContext d, ClusterView view) {
         return !d.paused()
-                        && Candidates.syncActive(d, view)
+                        && Candidates.isSyncActive(d, view)
                         && view.sync().value().includes(d.me())
                         && d.seen.postgres() instanceof LocalPostgres.Standby standby
-                        && standby.isReplayingOwn()
+                        && standby.isReplayingLocalWal()
                 ? end(d, "the election needs the position of this standby")
                 : null;
     }
 
     private static @Nullable Decision end(DecisionContext d, String reason) {
-        return d.seen.recoveryConflict() && d.notYet(Rule.END_CONFLICTS)
+        return d.seen.recoveryConflict() && d.hasNotFired(Rule.END_CONFLICTS)
                 ? d.operate(Rule.END_CONFLICTS, new PostgresOrder.ResumeReplay(), reason)
                 : null;
     }

@@ -30,18 +30,18 @@ public final class SyncGuarantee {
         if (!d.seen.settings().replication().isSynchronous()
                 || !key.isLeader(d.me())
                 || key.standbys().isEmpty()
-                || !d.notYet(Rule.SYNC_KEY_VOID)) {
+                || !d.hasNotFired(Rule.SYNC_KEY_VOID)) {
             return null;
         }
-        String breach = breach(d, view, p);
+        String breach = violation(d, view, p);
         if (breach == null) {
             return null;
         }
-        d.memory.replication = d.memory.replication.confirmed(SyncMemory.UNKNOWN);
+        d.memory.replication = d.memory.replication.withSyncMemory(SyncMemory.UNKNOWN);
         return d.writeSync(Rule.SYNC_KEY_VOID, view, SyncState.of(d.me(), Set.of(), 0), breach);
     }
 
-    private static @Nullable String breach(
+    private static @Nullable String violation(
             DecisionContext d, ClusterView view, LocalPostgres.Primary p) {
         SyncNames running = SyncNames.parse(p.synchronousStandbyNames());
         TreeSet<MemberName> named = running.members();

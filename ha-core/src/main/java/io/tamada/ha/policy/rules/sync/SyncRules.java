@@ -41,10 +41,10 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         if (!mode.isSynchronous()) {
             return new SyncStep.Settled();
         }
-        boolean quorum = mode.isQuorum() && knowsQuorums(p);
-        noteStalls(p);
+        boolean quorum = mode.isQuorum() && supportsQuorumCommit(p);
+        updateStalls(p);
         SyncCandidates found = SyncCandidates.of(d, view, p, quorum, mode.wanted());
-        d.memory.replication = d.memory.replication.confirmed(found.memory());
+        d.memory.replication = d.memory.replication.withSyncMemory(found.memory());
         SyncNames running = SyncNames.parse(p.synchronousStandbyNames());
         SyncState key = view.sync().value();
         SyncState allowed = found.active().isEmpty() ? withoutExcludedSites(key) : key;
@@ -84,7 +84,7 @@ public record SyncRules(DecisionContext d, ClusterView view) {
             return new SyncStep.Await("an acknowledgement of " + stalled);
         }
         Set<MemberName> returning =
-                AbsentStandbys.returning(d, view, found.active(), mode.wanted());
+                AbsentStandbys.catchingUp(d, view, found.active(), mode.wanted());
         return returning.isEmpty() ? step : new SyncStep.Await(returning + " to catch up");
     }
 
@@ -113,25 +113,25 @@ public record SyncRules(DecisionContext d, ClusterView view) {
                     d.writeSync(Rule.SYNC_KEY, view, state, state.standbys(), state.quorum());
             case SyncStep.SetNames(String names) ->
                     d.failure(Rule.SYNC_NAMES) == null ? setNames(Rule.SYNC_NAMES, names) : null;
-            case SyncStep.Lacking() -> {
+            case SyncStep.TooFewStandbys() -> {
                 d.warn(
                         "No active replication connections from Patroni members and synchronous_mode_strict is"
                                 + " requested; commits will wait");
                 yield null;
             }
             case SyncStep.Await(String what) ->
-                    d.pass("synchronous replication is waiting for " + what);
+                    d.skipBecause("synchronous replication is waiting for " + what);
             case SyncStep.Settled() -> null;
         };
     }
 
     /// Updates the timeouts of stalled synchronous standbys, and warns about those that are replaced.
-    private void noteStalls(LocalPostgres.Primary p) {
+    private void updateStalls(LocalPostgres.Primary p) {
         Stalls.Update update =
                 d.memory
                         .replication
                         .stalls()
-                        .seeing(d.seen, p.position(), SyncCandidates.eligible(d, view, p));
+                        .afterObservation(d.seen, p.position(), SyncCandidates.eligible(d, view, p));
         d.memory.replication = d.memory.replication.with(update.next());
         for (MemberName standby : update.givenUp()) {
             d.warn(
@@ -141,7 +141,7 @@ public record SyncRules(DecisionContext d, ClusterView view) {
     }
 
     /// Whether the server supports quorum commit. Versions before 10 would not restart with `ANY` in their configuration.
-    private static boolean knowsQuorums(LocalPostgres postgres) {
+    private static boolean supportsQuorumCommit(LocalPostgres postgres) {
         LocalPostgres.Server server = postgres.running();
         return server != null && server.version() >= 100_000;
     }
@@ -152,24 +152,24 @@ public record SyncRules(DecisionContext d, ClusterView view) {
     /// hold.
     private @Nullable Decision switchOff() {
         Versioned<SyncState> key = view.sync();
-        if (key.value().isActive() && d.notYet(Rule.SYNC_OFF)) {
+        if (key.value().isActive() && d.hasNotFired(Rule.SYNC_OFF)) {
             return d.delete(Rule.SYNC_OFF, DcsKey.SYNC, Precondition.at(key.revision()));
         }
         // The key may have been deleted without a response, and changing the setting may fail.
         // Commits would then keep waiting for standbys that are no longer managed.
         boolean named =
-                d.applied(Rule.SYNC_OFF) || !d.memory.replication.sync().equals(SyncMemory.UNKNOWN);
-        if (named && d.notYet(Rule.SYNC_NAMES_OFF)) {
-            return setNames(Rule.SYNC_NAMES_OFF, ownNames());
+                d.wasApplied(Rule.SYNC_OFF) || !d.memory.replication.sync().equals(SyncMemory.UNKNOWN);
+        if (named && d.hasNotFired(Rule.SYNC_NAMES_OFF)) {
+            return setNames(Rule.SYNC_NAMES_OFF, userConfiguredNames());
         }
         if (d.failure(Rule.SYNC_NAMES_OFF) == null) {
-            d.memory.replication = d.memory.replication.confirmed(SyncMemory.UNKNOWN);
+            d.memory.replication = d.memory.replication.withSyncMemory(SyncMemory.UNKNOWN);
         }
         return null;
     }
 
     /// Returns `synchronous_standby_names` as the user has configured it.
-    private String ownNames() {
+    private String userConfiguredNames() {
         ConfigDocument own = d.seen.settings().document().section("postgresql", "parameters");
         return Objects.toString(own.at("synchronous_standby_names"), "");
     }
@@ -181,13 +181,13 @@ public record SyncRules(DecisionContext d, ClusterView view) {
     /// @return null if it may be promoted
     public @Nullable Decision beforePromotion() {
         ReplicationMode mode = d.seen.settings().replication();
-        d.memory.replication = d.memory.replication.confirmed(SyncMemory.UNKNOWN);
+        d.memory.replication = d.memory.replication.withSyncMemory(SyncMemory.UNKNOWN);
         if (!mode.isSynchronous()) {
-            return namesBeforePromotion(ownNames());
+            return namesBeforePromotion(userConfiguredNames());
         }
         SyncState key = view.sync().value();
         Set<MemberName> others = Candidates.othersInSyncKey(d.me(), key);
-        if (mode.isQuorum() && knowsQuorums(d.seen.postgres())) {
+        if (mode.isQuorum() && supportsQuorumCommit(d.seen.postgres())) {
             // The key must name the new leader before its first commit. Otherwise the former leader
             // could return alone and assume that it was the last leader.
             SyncState mine =
@@ -199,13 +199,13 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         }
         boolean waits = mode.isStrict() || !AbsentStandbys.expected(d, view, Set.of()).isEmpty();
         // Not every voter has the commits that a quorum confirmed.
-        Set<MemberName> heirs = waits && key.quorum() == 0 ? others : Set.of();
-        Decision claim = claimKey(SyncState.of(d.me(), heirs, 0));
+        Set<MemberName> successors = waits && key.quorum() == 0 ? others : Set.of();
+        Decision claim = claimKey(SyncState.of(d.me(), successors, 0));
         if (claim != null) {
             return claim;
         }
-        int number = waits ? Math.max(1, heirs.size()) : 0;
-        return namesBeforePromotion(SyncNames.format(false, number, heirs));
+        int number = waits ? Math.max(1, successors.size()) : 0;
+        return namesBeforePromotion(SyncNames.format(false, number, successors));
     }
 
     /// @return null if the key was written in this HA cycle
@@ -215,9 +215,9 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         }
         SyncState key = view.sync().value();
         if (d.memory.leader.syncBeforeClaim() == null && key.includes(d.me())) {
-            d.memory.leader = d.memory.leader.replacesSyncKey(key);
+            d.memory.leader = d.memory.leader.withSyncKeyToRestore(key);
         }
-        return d.notYet(Rule.SYNC_KEY_BEFORE_PROMOTION)
+        return d.hasNotFired(Rule.SYNC_KEY_BEFORE_PROMOTION)
                 ? d.writeSync(Rule.SYNC_KEY_BEFORE_PROMOTION, view, mine)
                 : null;
     }
@@ -244,10 +244,10 @@ public record SyncRules(DecisionContext d, ClusterView view) {
         String problem = d.failure(Rule.SYNC_NAMES_BEFORE_PROMOTION);
         if (problem != null && d.seen.settings().replication().isSynchronous()) {
             // Its first commits would be acknowledged without the required standbys.
-            d.memory.election = d.memory.election.staysOut(d.seen, true);
+            d.memory.election = d.memory.election.withBackoff(d.seen, true);
             return d.release(Rule.SYNC_NAMES_NOT_SET, null, problem);
         }
-        return d.notYet(Rule.SYNC_NAMES_BEFORE_PROMOTION)
+        return d.hasNotFired(Rule.SYNC_NAMES_BEFORE_PROMOTION)
                 ? setNames(Rule.SYNC_NAMES_BEFORE_PROMOTION, names)
                 : null;
     }

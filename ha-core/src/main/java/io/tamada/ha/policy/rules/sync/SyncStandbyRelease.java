@@ -25,7 +25,7 @@ public final class SyncStandbyRelease {
     /// member's position. The leader removes this member from `/sync` once the other standby streams.
     ///
     /// @param since when the wait began; null if it has not
-    public static boolean keepsData(DecisionContext d, ClusterView view, @Nullable Long since) {
+    public static boolean mustKeepData(DecisionContext d, ClusterView view, @Nullable Long since) {
         SyncState sync = view.sync().value();
         return sync.lists(d.me())
                 && !d.hasLasted(since, KEEP_DATA_MAX)
@@ -45,28 +45,28 @@ public final class SyncStandbyRelease {
 
     /// Like [#request], for a standby whose data is about to be replaced.
     public static @Nullable Decision beforeReplacement(DecisionContext d, ClusterView view) {
-        Decision duty = request(d, view);
+        Decision syncRemoval = request(d, view);
         Long since = d.memory.requests.syncDutyReleasedAtNanos();
-        return duty == null && since != null && keepsData(d, view, since)
+        return syncRemoval == null && since != null && mustKeepData(d, view, since)
                 ? d.holdFor(SOON, Rule.WAIT_TO_LEAVE_SYNC_KEY)
-                : duty;
+                : syncRemoval;
     }
 
     /// @return null if the standby may stop
     public static @Nullable Decision request(DecisionContext d, ClusterView view) {
-        boolean onDuty =
+        boolean isSynchronous =
                 d.seen.lease() == null
-                        && Candidates.syncActive(d, view)
+                        && Candidates.isSyncActive(d, view)
                         && !view.sync().value().isLeader(d.me())
                         && view.sync().value().lists(d.me())
                         && !view.isLeaderless();
-        if (!onDuty) {
+        if (!isSynchronous) {
             return null;
         }
-        d.memory.requests = d.memory.requests.releasesSyncDuty(d.seen, true);
+        d.memory.requests = d.memory.requests.withSyncRemovalRequested(d.seen, true);
         Duration limit = d.loopWait().multipliedBy(2);
         return d.hasLasted(d.memory.requests.syncDutyReleasedAtNanos(), limit)
-                ? d.pass("still a synchronous standby after " + limit.toSeconds() + " s")
+                ? d.skipBecause("still a synchronous standby after " + limit.toSeconds() + " s")
                 : d.holdFor(SOON, Rule.GIVES_BACK_SYNC_DUTY);
     }
 }

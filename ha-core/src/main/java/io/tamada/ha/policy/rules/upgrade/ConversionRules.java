@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /// The leader's rules from the stop of the old primary until the new data is in place. Any failure rolls the upgrade
 /// back.
-record ConversionRules(DecisionContext d, Actions act, UpgradeRecord record) {
+record ConversionRules(DecisionContext d, UpgradeActions act, UpgradeRecord record) {
 
     /// How long clients wait for a standby that the upgrade needs.
     private static final Duration STANDBY_WAIT = Duration.ofMinutes(1);

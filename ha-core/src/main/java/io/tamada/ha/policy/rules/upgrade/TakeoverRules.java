@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The rules that start a primary of the other major version: the upgraded leader, or the successor in a takeover. The
 /// upgrade record names that member, so there is no election.
-record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
+record TakeoverRules(DecisionContext d, UpgradeActions act, UpgradeRecord record) {
     private static final Duration START_ATTEMPT = Duration.ofMinutes(1);
     private static final PostgresTask START_PRIMARY = new PostgresTask.StartPrimary(START_ATTEMPT);
 
@@ -43,8 +43,8 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
         LocalState.Work work = act.local().work();
         if (work == null || work.stage() != Stage.SWAPPED || !act.upgrade().hasNewVersion()) {
             return d.first(
-                    act::giveUpKey,
-                    () -> act.blocked("the upgraded data is missing", Actions.SOON));
+                    act::stopAndReleaseLease,
+                    () -> act.blocked("the upgraded data is missing", UpgradeActions.SOON));
         }
         String failure =
                 act.result(START_PRIMARY.title()) instanceof TaskResult.Failed(String problem, _)
@@ -59,7 +59,7 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
                         switch (d.seen.postgres()) {
                             case LocalPostgres.Primary _ ->
                                     act.advance(
-                                            record.in(Phase.UPGRADED)
+                                            record.withPhase(Phase.UPGRADED)
                                                     .with(d.me(), Progress.LINKED));
                             default -> start(Rule.UPGRADE_STARTS_PRIMARY, START_PRIMARY);
                         });
@@ -70,7 +70,7 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
         if (!d.me().equals(record.successor())) {
             return d.first(
                     this::stop,
-                    act::giveUpKey,
+                    act::stopAndReleaseLease,
                     () -> act.report(record, Progress.STOPPED),
                     () -> act.await(record.successor() + " to take over"));
         }
@@ -85,12 +85,12 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
     }
 
     private @Nullable Decision stop() {
-        return act.stop(Rule.UPGRADE_STOPS, Actions.STOP);
+        return act.stop(Rule.UPGRADE_STOPS, UpgradeActions.STOP);
     }
 
     private @Nullable Decision putDataInPlace() {
         LocalState.Work work = act.local().work();
-        if (act.stage().isWhole() && Objects.equals(record.target(), act.local().systemId())) {
+        if (act.stage().isConsistent() && Objects.equals(record.target(), act.local().systemId())) {
             return null;
         }
         if (record.phase() == Phase.RESUMING) {
@@ -100,15 +100,15 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
                 ? act.run(UpgradeTask.RESTORE)
                 : d.first(
                         this::stop,
-                        act::giveUpKey,
-                        () -> act.blocked("the old data is missing", Actions.SOON));
+                        act::stopAndReleaseLease,
+                        () -> act.blocked("the old data is missing", UpgradeActions.SOON));
     }
 
     /// Waits until every member has reported that its server has stopped. For an absent member that has fencing, the
     /// expiry of any lease that it could hold is sufficient.
     private @Nullable Decision awaitFencing() {
         List<MemberName> unknown = UpgradeCommands.notStopped(record, act.view());
-        if (unknown.isEmpty() || (!record.unfenced() && act.isUnledForTtl())) {
+        if (unknown.isEmpty() || (!record.unfenced() && act.haveOtherLeasesExpired())) {
             return null;
         }
         return act.await(
@@ -132,7 +132,7 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
                 this::switchKeys,
                 () -> act.isDone(UpgradeTask.ANNOUNCE) ? null : announce(),
                 () -> {
-                    d.memory.lease = d.memory.lease.trust(d.seen);
+                    d.memory.lease = d.memory.lease.markVerified(d.seen);
                     return null;
                 });
     }
@@ -178,7 +178,7 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
             case LocalPostgres.Primary _ -> act.advance(record.takenOver());
             case LocalPostgres.Standby standby ->
                     d.first(
-                            () -> LeaderRules.guarded(d),
+                            () -> LeaderRules.activateFencing(d),
                             () -> TimelineRules.reserve(d, act.view(), standby),
                             () ->
                                     act.begin(
@@ -196,17 +196,17 @@ record TakeoverRules(DecisionContext d, Actions act, UpgradeRecord record) {
 
     private Decision start(Rule rule, PostgresTask start) {
         if (d.seen.postgres() instanceof LocalPostgres.Stopping) {
-            return act.begin(Rule.UPGRADE_STOPS, Actions.STOP);
+            return act.begin(Rule.UPGRADE_STOPS, UpgradeActions.STOP);
         }
         if (d.seen.postgres().isUp()) {
             return act.await("the server to accept connections");
         }
-        if (d.entitledFor().compareTo(LeaseMargins.stop(d.effectiveTtl())) <= 0) {
+        if (d.writeTimeLeft().compareTo(LeaseMargins.stop(d.effectiveTtl())) <= 0) {
             return act.await("a renewal of the leader lease");
         }
         return d.first(
                 () -> CommonRules.configure(d),
-                () -> LeaderRules.guarded(d),
+                () -> LeaderRules.activateFencing(d),
                 () -> act.begin(rule, start));
     }
 }

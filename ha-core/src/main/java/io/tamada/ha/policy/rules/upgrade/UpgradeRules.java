@@ -12,7 +12,7 @@ import io.tamada.ha.policy.StoreAnswer;
 import io.tamada.ha.policy.TaskView;
 import io.tamada.ha.policy.questions.DuplicateName;
 import io.tamada.ha.policy.rules.DecisionContext;
-import io.tamada.ha.policy.rules.agent.LeavingRules;
+import io.tamada.ha.policy.rules.agent.AgentShutdownRules;
 import io.tamada.ha.policy.rules.bootstrap.DuplicateNameRules;
 import io.tamada.ha.policy.rules.leader.LeaderRules;
 import io.tamada.ha.policy.rules.lease.Demotion;
@@ -37,34 +37,34 @@ import org.jspecify.annotations.Nullable;
 public final class UpgradeRules {
     private final DecisionContext d;
     private final ClusterView view;
-    private final Actions act;
+    private final UpgradeActions act;
     private final UpgradeView upgrade;
 
     private UpgradeRules(DecisionContext d, ClusterView view) {
         this.d = d;
         this.view = view;
-        act = new Actions(d, view);
+        act = new UpgradeActions(d, view);
         upgrade = d.seen.upgrade();
     }
 
     /// Decides in place of the failover rules while the upgrade suspends them.
     ///
     /// @return null if the failover rules are not suspended
-    public static @Nullable Decision instead(DecisionContext d) {
+    public static @Nullable Decision decideWhileSuspended(DecisionContext d) {
 
         if (!d.memory.upgrade.suspended()) {
             return null;
         }
         Decision decision = new UpgradeRules(d, d.seen.viewOrEmpty()).suspended();
         return decision.rule() == Rule.MAJOR_UPGRADE
-                ? d.said(decision, d.memory.upgrade.activity().text())
+                ? d.withMessage(decision, d.memory.upgrade.activity().text())
                 : decision;
     }
 
     /// Decides when the failover rules have nothing left to do.
     ///
     /// @return an action, or the given wait, possibly shortened
-    public static Decision beside(DecisionContext d, Decision.Hold hold) {
+    public static Decision decideInBackground(DecisionContext d, Decision.Hold hold) {
         ClusterView view = d.seen.view();
         UpgradeView upgrade = d.seen.upgrade();
         if (view == null
@@ -75,7 +75,7 @@ public final class UpgradeRules {
         }
         Decision own = new UpgradeRules(d, view).background(hold.rule() == Rule.LEADS);
         if (own == null) {
-            d.memory.upgrade = d.memory.upgrade.does(d.seen, Kind.WORKS, "");
+            d.memory.upgrade = d.memory.upgrade.withActivity(d.seen, Kind.WORKS, "");
             return hold;
         }
         return own instanceof Decision.Hold(_, Duration atMost)
@@ -93,7 +93,7 @@ public final class UpgradeRules {
                 () ->
                         record == null || upgrade.isLeftOver()
                                 ? null
-                                : new BackgroundRules(d, act, record, leads).decide());
+                                : new UpgradeBackgroundRules(d, act, record, leads).decide());
     }
 
     private Decision suspended() {
@@ -117,13 +117,13 @@ public final class UpgradeRules {
     /// reacquired as after a restart of the agent.
     private Decision resume() {
         if (d.seen.lease() != null
-                && d.memory.lease.isDoubted()
+                && d.memory.lease.needsVerification()
                 && !d.seen.postgres().mayAcceptWrites()) {
             return d.coordinate(Rule.UPGRADE_RELEASES, new CoordinationStep.Abandon());
         }
         d.memory.upgrade = d.memory.upgrade.resumed();
         d.memory.forgetData();
-        return d.holdFor(Actions.AT_ONCE, Rule.UPGRADE_RESUMES_FAILOVER);
+        return d.holdFor(UpgradeActions.AT_ONCE, Rule.UPGRADE_RESUMES_FAILOVER);
     }
 
     /// Shuts the agent down without publishing a WAL position, which may belong to the other major version.
@@ -131,7 +131,7 @@ public final class UpgradeRules {
         if (!d.seen.leaving()) {
             return null;
         }
-        Decision usual = new LeavingRules(d, null).decide();
+        Decision usual = new AgentShutdownRules(d, null).decide();
         return usual.rule() == Rule.LEAVE_RELEASES ? d.release(Rule.LEAVE_RELEASES, null) : usual;
     }
 
@@ -139,7 +139,7 @@ public final class UpgradeRules {
         String why = "major upgrade already in progress";
         return d.seen.requests().isEmpty()
                 ? null
-                : d.said(
+                : d.withMessage(
                         new Decision.Answer(
                                 Rule.REFUSE_REQUEST,
                                 d.seen.requests().getFirst().id(),
@@ -157,7 +157,7 @@ public final class UpgradeRules {
         }
         return d.seen.isWritable()
                 ? new OutageRules(d, problem).decide()
-                : act.blocked("the DCS is unreachable", Actions.SOON);
+                : act.blocked("the DCS is unreachable", UpgradeActions.SOON);
     }
 
     /// Ensures in every phase that a server accepts writes only while it holds the lease and fencing is active.
@@ -170,13 +170,13 @@ public final class UpgradeRules {
             return null;
         }
         if (d.seen.lease() != null) {
-            return d.seen.task() instanceof TaskView.Running ? null : LeaderRules.guarded(d);
+            return d.seen.task() instanceof TaskView.Running ? null : LeaderRules.activateFencing(d);
         }
-        if (mine && d.notYet(Rule.UPGRADE_ACQUIRES)) {
+        if (mine && d.hasNotFired(Rule.UPGRADE_ACQUIRES)) {
             return act.acquire();
         }
-        return d.entitledFor().compareTo(LeaseMargins.stop(d.effectiveTtl())) <= 0
-                        && d.notYet(Rule.FENCE_WITHOUT_LEASE)
+        return d.writeTimeLeft().compareTo(LeaseMargins.stop(d.effectiveTtl())) <= 0
+                        && d.hasNotFired(Rule.FENCE_WITHOUT_LEASE)
                 ? Demotion.fence(d, Rule.FENCE_WITHOUT_LEASE)
                 : null;
     }
@@ -196,7 +196,7 @@ public final class UpgradeRules {
                 record.phase() == Phase.STOPPING
                         && !d.me().equals(leader)
                         && view.isLeaderless()
-                        && !act.isUnledForTtl();
+                        && !act.haveOtherLeasesExpired();
         if (!view.leader().isHeldBy(leader) && !mayRun) {
             return act.abandon(record, leader + " has lost the leader lease");
         }
@@ -237,8 +237,8 @@ public final class UpgradeRules {
                     default -> false;
                 };
         return overtaken && !run.cancelled()
-                ? d.said(new Decision.CancelStep(Rule.UPGRADE_CANCELS), task.title())
-                : Actions.again(d.loopWait());
+                ? d.withMessage(new Decision.CancelStep(Rule.UPGRADE_CANCELS), task.title())
+                : UpgradeActions.nextCycleAfter(d.loopWait());
     }
 
     /// Handles the files of an upgrade that the record does not describe.
@@ -250,7 +250,7 @@ public final class UpgradeRules {
         if (!upgrade.isLeftOver()) {
             return null;
         }
-        if (act.stage() == Stage.PREPARED || upgrade.isUndone()) {
+        if (act.stage() == Stage.PREPARED || upgrade.isRolledBack()) {
             return undo();
         }
         return act.stage() == Stage.JOINED
@@ -272,13 +272,13 @@ public final class UpgradeRules {
         String error = act.local().error();
         if (record == null || upgrade.isLeftOver() || error != null) {
             return d.first(
-                    act::giveUpKey,
+                    act::stopAndReleaseLease,
                     () ->
                             act.blocked(
                                     Objects.requireNonNullElse(
                                             error,
                                             "the DCS has no record of this member's upgrade, so its data may be outdated"),
-                                    Actions.SOON));
+                                    UpgradeActions.SOON));
         }
         if (act.stage() == Stage.LEAVING
                 || act.stage() == Stage.RESTORING
@@ -292,7 +292,7 @@ public final class UpgradeRules {
         if (d.paused() && !(held && !view.isLeaderless())) {
             return act.paused();
         }
-        StandbyRules standby = new StandbyRules(d, act, record);
+        UpgradeStandbyRules standby = new UpgradeStandbyRules(d, act, record);
         TakeoverRules takeover = new TakeoverRules(d, act, record);
         boolean leads = d.me().equals(record.plan().leader());
         return switch (record.phase()) {
@@ -312,12 +312,12 @@ public final class UpgradeRules {
         return d.first(
                 () ->
                         losesData || act.failure(UpgradeTask.RESTORE) != null
-                                ? act.giveUpKey()
+                                ? act.stopAndReleaseLease()
                                 : null,
                 () ->
-                        losesData && act.stage().isWhole()
+                        losesData && act.stage().isConsistent()
                                 ? d.firstIfAny(
-                                        () -> act.stop(Rule.UPGRADE_STOPS, Actions.STOP),
+                                        () -> act.stop(Rule.UPGRADE_STOPS, UpgradeActions.STOP),
                                         () -> d.paused() ? act.paused() : null,
                                         () ->
                                                 act.hasPrimary() || hasOldData()

@@ -1,0 +1,35 @@
+package io.tamada.pg.health;
+
+import io.tamada.ha.model.AlarmCode;
+import io.tamada.ha.model.Finding;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Reports configuration files that someone has edited, because the agent will overwrite them.
+record EditedFilesCheck(Supplier<List<Path>> files) implements ServerCheck {
+
+    private static final AlarmCode CODE =
+            AlarmCode.warning("configuration_file_edited", "Configuration file was edited");
+
+    @Override
+    public String id() {
+        return CODE.id();
+    }
+
+    @Override
+    public boolean mayBeTransient() {
+        return true;
+    }
+
+    @Override
+    public List<Finding> run(CheckedServer server) {
+        return files.get().stream()
+                .map(file ->
+                        CODE.finding(
+                                file
+                                        + " differs from what the agent wrote, and the change will be lost",
+                                "put the change into the cluster's configuration, then run tamadactl reload to write the file again"))
+                .toList();
+    }
+}
